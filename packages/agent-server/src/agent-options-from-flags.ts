@@ -3,7 +3,7 @@ import { errorMessage } from "@mesolite/base/error-message";
 import { ioLimit, hostProcessLimit, pidsLimit } from "@mesolite/containers";
 import { basicAuthorization } from "@mesolite/http-api";
 import { masterLocator } from "@mesolite/net";
-import { agentResources, parseAttributes, scalarTotal } from "@mesolite/resources";
+import { agentResources, parseAttributes, scalarTotal, failedPartAttributes } from "@mesolite/resources";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
 import { coreFlagValues, type Logger, readTextFile } from "@mesolite/runtime";
 import {
@@ -28,6 +28,7 @@ import {
   disabledAuthFlags,
   requiresTls,
   zookeeperSecurity,
+  OptionalParts,
 } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
 import { availableParallelism } from "node:os";
@@ -67,13 +68,16 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const defaultRuntimeDir = flags.runtime_dir;
   const runtimeDir = runtimeDirectory(flags.isSet("runtime_dir") ? defaultRuntimeDir : undefined, defaultRuntimeDir);
   makeDir("agent", "runtime_dir", runtimeDir);
-  makeDir("agent", "fetcher_cache_dir", flags.fetcher_cache_dir);
+  const cacheDir = new OptionalParts(workDir, log).open("fetcher_cache_dir", flags.fetcher_cache_dir, () =>
+    makeDir("agent", "fetcher_cache_dir", flags.fetcher_cache_dir),
+  );
   const address = await hostAddress(flags, "agent", masterHost);
   const open = disabledAuthFlags(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
   const exposureMessage = exposureWarning("agent", address.ip, address.port, open, missingEncryption("agent"));
   const configured = infoOf(flags, address, workDir);
   const gpus = await openGpus(flags, configured.resources ?? [], workDir, log);
-  const info = { ...configured, resources: gpus.resources };
+  const attributes = [...(configured.attributes ?? []), ...(gpus.hasFailed ? [failedPartAttributes.gpus] : [])];
+  const info = { ...configured, resources: gpus.resources, attributes };
   const credential = reloadingCredentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
@@ -125,7 +129,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
         defaultBytes: flags.default_container_disk,
       },
       link: linkOf(flags),
-      gpus: gpus.offered.length > 0 ? gpus.all : undefined,
+      gpus: gpus.all.length > 0 ? gpus.all : undefined,
     },
     systemdRuntimeDir: flags.systemd_enable_support ? flags.systemd_runtime_directory : undefined,
     docker: {
@@ -139,7 +143,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     dns: { resolverDir: resolverDirOf(flags.resolver_dir), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
     streamHeartbeatMs: flags.http_heartbeat_interval,
     fetcher: {
-      cacheDir: flags.fetcher_cache_dir,
+      cacheDir: cacheDir ?? makeDir("agent", "work_dir", `${workDir}/fetch`),
       cacheBytes: flags.fetcher_cache_size,
       stallTimeoutMs: flags.fetcher_stall_timeout,
       hadoopHome: flags.hadoop_home,

@@ -84,7 +84,7 @@ export interface IsolationOptions {
   readonly ioLimit?: string | undefined;
   /** How often the disk/du isolator measures sandboxes, and whether it kills containers that exceed their quota. */
   readonly disk: Omit<DiskWatchOptions, "log">;
-  /** The machine's GPUs. Undefined if the agent offers none. */
+  /** The machine's GPUs. Undefined if the agent manages none. */
   readonly gpus?: GpuIsolatorOptions["devices"] | undefined;
   /** The network interface and the rate limits for the `network/bandwidth` isolator. */
   readonly link: LinkFlags & { readonly rules: LinkRules };

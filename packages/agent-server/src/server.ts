@@ -58,6 +58,7 @@ import { withIdentityCopy } from "./work-dir/identity-copy.ts";
 import { repairCheckpoint, volumeDirectories } from "./work-dir/repair-checkpoint.ts";
 import { DiskGuard } from "./disk-guard/disk-guard.ts";
 import { evictableContainers } from "./disk-guard/evictable-containers.ts";
+import { ExtraDisks } from "./volumes/extra-disks.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 /** The messages of executor drivers, and the one that a scheduler driver may send directly. */
@@ -115,14 +116,18 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     isolation,
     limitsWarning,
     resolverNote,
-  } = await openContainerizer(options);
+  } = await openContainerizer(options, {
+    hasRebooted: () => core.state.rebooted,
+    onChange: (isFailing) => feed({ kind: "dockerChanged", isFailing }),
+  });
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
   const evictable = minFreeBytes > 0 ? evictableContainers(backends, warn) : undefined;
   const guard = evictable && new DiskGuard({ workDir, minFreeBytes, containers: evictable, warn });
   server.onStop(() => guard?.stop());
   const core = new Agent();
-  const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state));
+  const disks = new ExtraDisks(workDir, options.info.resources ?? [], log);
+  const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state), disks);
   const containerizer = volumeGuard.watch(
     withPauses(secrets.containers(evictable ?? backends), `${options.runtimeDir}/paused`, warn),
   );
@@ -277,7 +282,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
         () => diskShortage(options.runtimeDir),
         options.executorTokens,
       ),
-      arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps) }),
+      arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps, { disks }) }),
       removePath: ({ path }) =>
         evictable?.hasRecentLogs(path)
           ? feed({ kind: "pathRemoved", path, error: "it has the logs of a task that filled the disk" })

@@ -43,6 +43,7 @@ import {
   onCheckpointResources,
   onVolumeRemoved,
   onVolumesArranged,
+  onDockerChanged,
   refreshInfo,
   retryVolumeSteps,
 } from "./resources/checkpoint.ts";
@@ -120,6 +121,8 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onExecutorDisconnected(turn, (one) => one.kind === "stream" && one.streamId === event.streamId);
     case "containersRecovered":
       return onContainersRecovered(turn, event);
+    case "dockerChanged":
+      return onDockerChanged(turn, event.isFailing);
     case "clusterRangeChanged":
       turn.state.clusterRange = event.range;
       return;
@@ -253,9 +256,11 @@ type MasterInbound = Exclude<AgentInbound, DriverInbound | { name: "mesos.intern
 function onMasterMessage(turn: Turn, message: MasterInbound): void {
   switch (message.name) {
     case "mesos.internal.SlaveRegisteredMessage":
-      return onRegistered(turn, message.body);
+      onRegistered(turn, message.body);
+      return refreshInfo(turn);
     case "mesos.internal.SlaveReregisteredMessage":
-      return onReregistered(turn, message.body);
+      onReregistered(turn, message.body);
+      return refreshInfo(turn);
     case "mesos.internal.ShutdownMessage":
       return onShutdown(turn, message.body.message);
     case "mesos.internal.DrainSlaveMessage":

@@ -84,6 +84,10 @@ const mismatchSchema = union(
         needsDocker: boolean(
           "True if the constraint is implicit: the app has an image, and the agent cannot run images.",
         ).optional(),
+        failedPart: enumOf(
+          ["gpus", "docker"],
+          "Set if the constraint is implicit: the app needs a part that has failed.",
+        ).optional(),
         needsNetwork: boolean("True if the constraint is implicit: the agent is not on the cluster network.").optional(),
         needsPlatform: array(string(), "Set if the constraint is implicit: the platforms of the stored image.").optional(),
         ...mismatchText,
@@ -170,6 +174,7 @@ const fitChangeSchema = union(
       {
         kind: literal("upgradeAgent"),
         needsDocker: boolean("True if the agent needs Docker instead of a newer release.").optional(),
+        failedPart: enumOf(["gpus", "docker"], "The part of the agent that needs a repair instead.").optional(),
         needsNetwork: boolean("True if the agent needs the cluster network.").optional(),
         needsPlatform: string("The platform of a stored image that the agent cannot load.").optional(),
         text,

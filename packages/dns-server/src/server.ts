@@ -3,7 +3,7 @@ import { isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { Cleanup, clusterNetworkFile, type Daemon, notifySystemd, startServer } from "@mesolite/service";
+import { Cleanup, clusterNetworkFile, type Daemon, notifySystemd, OptionalParts, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import { marathonClientFromFlags } from "@mesolite/service/discovery";
 import { CatalogUpdater } from "./catalog-updater.ts";
@@ -109,7 +109,10 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       interfaces: listInterfaces,
       log,
     });
-    await configured.start();
+    // `up` responds to a taken port by choosing another.
+    const ports = new OptionalParts(overrides ? undefined : settings.workDir, log);
+    onHandoverOrStop(() => ports.stop());
+    await ports.openOrRetry("port", `${settings.ips.join()}:${settings.port}`, () => configured.start());
     const { port } = configured;
     const refresh = async (): Promise<void> => {
       await configured.refresh();
@@ -127,13 +130,14 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     onHandoverOrStop(repeat(refresh));
     const { http } = settings;
     const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
-    const admin = http && {
-      adminHost: http.ip || "0.0.0.0",
-      adminPort: await server.listenHttp(
+    const admin = http && { adminHost: http.ip || "0.0.0.0", adminPort: http.port };
+    await ports.openOrRetry("http_port", http && `${http.ip}:${http.port}`, async () => {
+      if (!http || !admin) return;
+      admin.adminPort = await server.listenHttp(
         { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
         dnsHttp({ settings, updater, checker, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
-      ),
-    };
+      );
+    });
     await updater.start({ port, ...admin });
     const replacement = await handover.complete({
       isReady: (waitedMs) => updater.isCurrent || (waitedMs > awaitSourcesMs && updater.marathon?.isLoaded !== false),

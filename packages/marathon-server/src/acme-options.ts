@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isValidHost, normaliseHost } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
-import { StartError } from "@mesolite/service";
+import { StartError, type OptionalParts } from "@mesolite/service";
 import { exitStatus } from "./exit-status.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
@@ -33,15 +33,15 @@ const shorthands = new Map([
 ]);
 
 /**
- * Returns undefined if ACME is disabled.
+ * Returns undefined if ACME is disabled, or if its CA file has become unreadable.
  * @throws StartError that names the invalid flag
  */
-export function acmeOptionsFromFlags(flags: AcmeFlags, hasSecretKey: boolean): AcmeOptions | undefined {
+export function acmeOptionsFromFlags(flags: AcmeFlags, hasSecretKey: boolean, parts?: OptionalParts): AcmeOptions | undefined {
   const [value, email, caFile] = [flags.acme_directory, flags.acme_email, flags.acme_ca_file];
   const dns = dnsOptionsOf(flags);
   if (value === undefined) {
     if (dns) throw invalid("--acme_dns_provider", "this flag requires --acme_directory");
-    if (email === undefined && caFile === undefined) return undefined;
+    if (email === undefined && caFile === undefined) return void parts?.worked("acme", undefined);
     throw invalid(email === undefined ? "--acme_ca_file" : "--acme_email", "this flag requires --acme_directory");
   }
   const directory = shorthands.get(value) ?? value;
@@ -50,7 +50,8 @@ export function acmeOptionsFromFlags(flags: AcmeFlags, hasSecretKey: boolean): A
   if (email !== undefined && !/^[^\s@,]+@[^\s@,]+$/.test(email))
     throw invalid(`--acme_email=${email}`, "expected one email address");
   if (!hasSecretKey) throw invalid("--acme_directory", "certificates are stored encrypted, so --secret_key_file is required");
-  return { directory, email, ca: caFile === undefined ? undefined : readCa(caFile), dns };
+  const open = (): AcmeOptions => ({ directory, email, ca: caFile === undefined ? undefined : readCa(caFile), dns });
+  return parts ? parts.open("acme", caFile, open) : open();
 }
 
 /** The other flags are accepted without a provider, so that an administrator can store the credentials first. */

@@ -32,6 +32,7 @@ import {
   StartError,
   withoutCredentials,
   zookeeperSecurity,
+  OptionalParts,
 } from "@mesolite/service";
 import { reloadingRepository, repositoryFromFlags } from "./backup/repository-options.ts";
 import { acmeOptionsFromFlags } from "./acme-options.ts";
@@ -81,7 +82,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     network: flags.cluster_network ? clusterNetworkFile(flags.cluster_network, log) : undefined,
     acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
-    acme: acmeOptionsFromFlags(flags, secrets !== undefined),
+    acme: acmeOptionsFromFlags(flags, secrets !== undefined, new OptionalParts(dataDir, log)),
     repository: repositoryFromFlags(flags, zk === undefined ? dataDir : undefined, log),
     latestRepository: reloadingRepository(flags, log),
     proxyTimeouts: {

@@ -1,5 +1,5 @@
 /** Agents that the master marks as unable to run images. */
-import { noImagesAttribute } from "@mesolite/resources";
+import { noImagesAttribute, failedPartAttributes } from "@mesolite/resources";
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 
@@ -50,4 +50,21 @@ it("reserves nothing and says why, runs commands, and runs the image once the ag
   c.offerFree();
   c.advance(180_000);
   expect(c.running("/db")).toHaveLength(1);
+});
+
+it.each([
+  ["docker", db, "Docker Engine"],
+  ["gpus", sleepApp("/db", 1, { gpus: 1 }), "GPU driver"],
+] as const)("an agent whose %s has failed gets only other apps, and explain names the part", (failedPart, app, name) => {
+  const c = new FakeCluster([{ ...agents(1)[0], attributes: [failedPartAttributes[failedPart]] }], {
+    mesosRole: "apps",
+    features: ["gpu_resources"],
+  }).start();
+  expect(c.http("POST", "/v2/apps", app).status).toBe(201);
+  c.http("POST", "/v2/apps", sleepApp("/web"));
+  c.advance(30_000);
+  expect([c.running("/db").length, c.running("/web").length]).toEqual([0, 1]);
+  const why = c.http("GET", "/v2/apps/db/explain").json;
+  expect(why.agents[0].mismatches[0]).toMatchObject({ failedPart, text: `the agent's ${name} has failed` });
+  expect(why.help[0].text).toContain(`epair the ${name}`);
 });

@@ -24,6 +24,7 @@ import {
   StartError,
   disabledAuthFlags,
   zookeeperSecurity,
+  OptionalParts,
 } from "@mesolite/service";
 import { RateLimits } from "@mesolite/wire";
 import type { MasterOptions } from "./master-options.ts";
@@ -43,8 +44,9 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
   if (flags.registry_strict)
     throw new StartError("master: --registry_strict=true: this flag is obsolete, as it is in Apache Mesos; remove it");
   if (workDir !== undefined) makeDir("master", "work_dir", workDir);
-  const recordDir = flags.record;
-  if (recordDir !== undefined) makeDir("master", "record", recordDir);
+  const recordDir = new OptionalParts(workDir, log).open("record", flags.record, () =>
+    flags.record === undefined ? undefined : makeDir("master", "record", flags.record),
+  );
   const recordMaxBytes = flags.record_max_size;
   const credentials = credentialsFlag("master", "credentials", flags, log);
   const auth = authConfigFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);

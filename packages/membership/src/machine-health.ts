@@ -43,6 +43,7 @@ const degradedCodes = [
   "memberFailing",
   "containerNetwork",
   "overcommitted",
+  "partFailing",
   "networkFailing",
   "networkUnreachable",
 ];

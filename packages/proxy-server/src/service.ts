@@ -13,10 +13,10 @@ export const proxyService = defineService({
     return `mesolite-proxy ${mesoliteVersion()}`;
   },
   flags: proxyFlags,
-  async start(flags, log) {
+  async start(flags, log, overrides) {
     const { startProxy, tuneHeap } = await load();
     tuneHeap();
-    return startProxy(flags, log);
+    return startProxy(flags, log, [], overrides !== undefined);
   },
   reference: {
     intro:

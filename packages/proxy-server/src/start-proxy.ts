@@ -14,6 +14,7 @@ import {
   type ServerContext,
   StartError,
   startServer,
+  OptionalParts,
 } from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
 import { AddressRanges } from "./access/addresses.ts";
@@ -46,9 +47,15 @@ export interface ProxyDaemon extends Daemon {
 
 /**
  * @param moreExtensions take precedence over the built-in extensions
+ * @param needsAllPorts for `up`, which responds to a taken port by choosing another
  * @throws StartError
  */
-export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly ProxyExtension[] = []): Promise<ProxyDaemon> {
+export function startProxy(
+  flags: ProxyFlags,
+  log: Log,
+  moreExtensions: readonly ProxyExtension[] = [],
+  needsAllPorts = false,
+): Promise<ProxyDaemon> {
   return startServer({ name: "proxy", subject: "The proxy", tls: { listens: false }, log }, async (server) => {
     const unsupported = await nodeProblem("upgrades");
     if (unsupported !== undefined) throw new StartError(`proxy: ${unsupported}`);
@@ -134,10 +141,15 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       () => adminPort,
     );
     const adminAddress = { host: flags.admin_ip, port: flags.admin_port, flags: { address: "--admin_ip", port: "--admin_port" } };
-    const adminPort: number = await server.listenHttp(adminAddress, admin);
+    const ports = new OptionalParts(needsAllPorts ? undefined : flags.work_dir, log);
+    let adminPort = flags.admin_port;
+    await ports.openOrRetry("admin_port", `${flags.admin_ip}:${adminPort}`, async () => {
+      adminPort = await server.listenHttp(adminAddress, admin);
+    });
 
     const listeners: ListeningSocket[] = [];
     server.onStop(async () => {
+      ports.stop();
       context.isStopping = context.isDraining = true;
       for (const listener of listeners) listener.close();
       await dedicatedPorts.stop();
@@ -148,12 +160,16 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       await accessLog?.flush();
     });
     const listen = async (flag: "port" | "https_port", accept: (socket: Socket) => void): Promise<number> => {
-      const listener = await listenAtFlag(handover.sockets, flags, flag, accept, log);
-      listeners.push(listener);
-      return listener.port;
+      let listener: ListeningSocket | undefined;
+      await ports.openOrRetry(flag, `${flags.ip}:${flags[flag]}`, async () => {
+        listener = await listenAtFlag(handover.sockets, flags, flag, accept, log);
+        listeners.push(listener);
+      });
+      return listener?.port ?? flags[flag];
     };
     const port = await listen("port", (socket) => frontend.acceptHttp(socket));
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
+    if (!flags.https) ports.worked("https_port", undefined);
     context.httpsPort = httpsPort;
 
     let sshPorts: readonly number[] = [];
@@ -220,7 +236,10 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
 
     const replacement = await handover.complete({
       isReady: () => context.hasRoutes() && !context.limits.awaitsMarathon() && !dedicatedPorts.settled,
-      prepare: () => follower.handOverCache(),
+      prepare() {
+        ports.stop();
+        return follower.handOverCache();
+      },
       async drain() {
         context.isDraining = true;
         dedicatedPorts.stopOpening();

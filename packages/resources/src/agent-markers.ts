@@ -33,3 +33,9 @@ export function hasMarker(
 
 /** The name of the attribute in which an agent lists the volume directories that its checkpoint has lost, each as ROLE/ID. */
 export const unclaimedVolumesAttributeName = "mesolite_unclaimed_volumes";
+
+/** The agent itself adds these while it runs without its GPUs or its Docker Engine. */
+export const failedPartAttributes: Readonly<Record<"gpus" | "docker", Attribute>> = {
+  gpus: { name: "mesolite_gpus", type: "TEXT", text: { value: "failed" } },
+  docker: { name: "mesolite_docker", type: "TEXT", text: { value: "failed" } },
+};

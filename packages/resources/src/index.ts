@@ -65,6 +65,7 @@ export type { Range, Resource, Resources } from "./types.ts";
 export { validateResources } from "./validate.ts";
 export { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersion } from "./resource-version.ts";
 export {
+  failedPartAttributes,
   fullDiskAttribute,
   hasMarker,
   imageAwareLabel,

@@ -76,6 +76,7 @@ export { OutageLog } from "./logging/outage-log.ts";
 export { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
 export { buildInfo } from "./release/build-info.ts";
 export { releasedFile } from "./release/released-file.ts";
+export { OptionalParts, optionalPartsDir, type PartRecord } from "./lifecycle/optional-parts.ts";
 export { type ResticCommand, resticCommand, ResticError, resticError } from "./restic.ts";
 export { readSecretFile } from "./secrets/read-secret-file.ts";
 export { SecretBox } from "./secrets/secret-box.ts";

@@ -26,11 +26,13 @@ import {
   startLaunching,
   acquireLink,
   requiredControllers,
+  EngineError,
 } from "@mesolite/containers";
-import { type ClusterNetworkFile, clusterNetworkFile, StartError } from "@mesolite/service";
+import { type ClusterNetworkFile, clusterNetworkFile, StartError, OptionalParts } from "@mesolite/service";
 import type { AgentOptions } from "../agent-options.ts";
 import { chooseIsolation } from "./choose-isolation.ts";
 import { taskDirectories } from "./task-directories.ts";
+import { awaitingDocker, type DockerEvents } from "./awaiting-docker.ts";
 
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
@@ -54,9 +56,10 @@ const noResolverNote =
 /**
  * Creates and combines the containerizers that --containerizers lists. This also starts the launch helper process, so call it
  * early, while the agent's heap is still small.
+ * @param events without them, the agent never starts without its Docker Engine
  * @throws StartError if the Docker Engine is required but unreachable, or if --isolation requires unavailable cgroups
  */
-export async function openContainerizer(options: AgentOptions): Promise<OpenedContainerizer> {
+export async function openContainerizer(options: AgentOptions, events?: DockerEvents): Promise<OpenedContainerizer> {
   const { runtimeDir, core, log } = options;
   const owner = core.workDir;
   const note = (message: string): void => log.warn(message);
@@ -87,6 +90,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   if (chosen && gpus?.canDeny === false)
     log.warn("Commands can open the GPUs of other tasks, because the agent does not have root privileges");
   const backends: { mesos?: Containerizer; docker?: DockerContainerizer } = {};
+  const optional = new OptionalParts(core.workDir, log);
+  let degraded: Containerizer | undefined;
   try {
     if (chosen) {
       const { cgroups } = chosen;
@@ -111,16 +116,24 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     if (core.containerizers.includes("docker")) {
       const docker = createDockerContainerizer();
       backends.docker = docker;
-      log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
-      const method = gpus && describeEngineMethod(gpus.devices, await gpus.engineSupport());
-      if (method) log[method.level](method.message);
-      const { isolation, defaultIsolation } = options.isolation;
-      if (requiredControllers(isolation ?? defaultIsolation).includes("pids") && !(await docker.canLimitProcesses())) {
-        const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
-        if (isolation !== undefined) throw new Error(`--isolation=${isolation}: ${problem}; remove cgroups/pids`);
-        log.warn(problem);
+      const { socket } = options.docker;
+      const connect = (): Promise<void> => checkDocker(docker);
+      try {
+        await connect();
+        optional.worked("docker", socket);
+      } catch (cause) {
+        const isOptional = events && chosen && core.recover === "reconnect" && optional.hasWorked("docker", socket);
+        if (!isOptional || !(cause instanceof EngineError)) throw cause;
+        degraded = awaitingDocker(composeContainerizers(backends), {
+          ...events,
+          docker,
+          parts: optional,
+          socket,
+          cause,
+          connect,
+        });
       }
-    }
+    } else optional.worked("docker", undefined);
   } catch (error) {
     await composeContainerizers(backends).close();
     disk?.close();
@@ -128,7 +141,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     if (shares?.isUnused) await releaseLink(shares.options);
     throw new StartError(`agent: ${errorMessage(error)}`);
   }
-  const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
+  const composed = degraded ?? composeContainerizers(backends);
+  const all = shares ? shareLink(composed, shares) : composed;
   const recover: Containerizer["recover"] = async (specs) => {
     const recovered = await all.recover(specs);
     await launching.uploads.recover(specs);
@@ -140,6 +154,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     await launching.uploads.remove(containerId);
   };
   const close = async (): Promise<void> => {
+    optional.stop();
     await all.close();
     await privatePorts?.close();
     disk?.close();
@@ -158,6 +173,18 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     limitsWarning,
     resolverNote,
   };
+
+  async function checkDocker(docker: DockerContainerizer): Promise<void> {
+    log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
+    const method = gpus && describeEngineMethod(gpus.devices, await gpus.engineSupport());
+    if (method) log[method.level](method.message);
+    const { isolation, defaultIsolation } = options.isolation;
+    if (requiredControllers(isolation ?? defaultIsolation).includes("pids") && !(await docker.canLimitProcesses())) {
+      const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
+      if (isolation !== undefined) throw new Error(`--isolation=${isolation}: ${problem}; remove cgroups/pids`);
+      log.warn(problem);
+    }
+  }
 
   function createDockerContainerizer(): DockerContainerizer {
     const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;

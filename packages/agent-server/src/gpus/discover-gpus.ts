@@ -54,7 +54,8 @@ async function queryNvidiaSmi(sources: GpuSources, warn: (message: string) => vo
   let report: string;
   try {
     // Only the full report has the minor number of the device node, which can differ from the index.
-    const options = { timeout: smiTimeoutMs, killSignal: "SIGKILL", maxBuffer: 16 * 1024 * 1024 } as const;
+    // Unlike `timeout`, a signal does not wait for the exit, which a process that hangs in the driver never reaches.
+    const options = { signal: AbortSignal.timeout(smiTimeoutMs), killSignal: "SIGKILL", maxBuffer: 16 * 1024 * 1024 } as const;
     report = (await promisify(execFile)(sources.nvidiaSmi, ["--query"], options)).stdout;
     await mkdir(dirname(path), { recursive: true })
       .then(() => writeFile(path, `${bootId}\n${report}`))
@@ -62,8 +63,8 @@ async function queryNvidiaSmi(sources: GpuSources, warn: (message: string) => vo
   } catch (error) {
     if ((await listDeviceNodes(sources)).length === 0) return undefined;
     // Falling back to the device nodes would change the IDs of the GPUs, and the tasks that hold them would be killed.
-    const { stdout, stderr, message } = error as Error & { readonly stdout?: string; readonly stderr?: string };
-    const failure = `${sources.nvidiaSmi} failed: ${oneLine(stderr || stdout || message, 300)}`;
+    const { stdout, stderr, message, name } = error as Error & { readonly stdout?: string; readonly stderr?: string };
+    const failure = `${sources.nvidiaSmi} failed: ${name === "AbortError" ? "it timed out" : oneLine(stderr || stdout || message, 300)}`;
     report = await readFile(path, "utf8").catch(() => "");
     if (!report.startsWith(`${bootId}\n`)) throw new Error(failure, { cause: error });
     warn(`${failure}. The agent keeps the GPUs that it found earlier, but new tasks may fail until the machine reboots`);

@@ -3,7 +3,7 @@ import { gpuCount } from "@mesolite/agent";
 import { findProgram, type GpuDevice, namesGpuIsolator, ownNodes } from "@mesolite/containers";
 import { addResources, parseResourceList, parseResources, type Resources } from "@mesolite/resources";
 import type { Logger } from "@mesolite/runtime";
-import { StartError } from "@mesolite/service";
+import { StartError, OptionalParts } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
 import { discoverGpus, listDeviceNodes } from "./discover-gpus.ts";
 import { describeGpus, selectGpus } from "./select-gpus.ts";
@@ -14,12 +14,13 @@ export interface OpenedGpus {
   readonly offered: readonly GpuDevice[];
   /** Also includes the GPUs that are not offered, because tasks must not open those either. */
   readonly all: readonly GpuDevice[];
+  readonly hasFailed?: true;
 }
 
 /**
  * Discovers GPUs if a flag asks for them. Without such a flag, the agent's resources must not change, because the agent would
  * then refuse to recover its tasks after an upgrade.
- * @throws StartError if the flags and the machine disagree
+ * @throws StartError if the flags and the machine disagree, and have not agreed before
  */
 export async function openGpus(flags: AgentServerFlags, resources: Resources, workDir: string, log: Logger): Promise<OpenedGpus> {
   const given = parseResourceList(flags.resources ?? "", flags.default_role);
@@ -27,7 +28,12 @@ export async function openGpus(flags: AgentServerFlags, resources: Resources, wo
   const hasIsolator = namesGpuIsolator(flags.isolation);
   const listed = flags.nvidia_gpu_devices;
   const isWanted = listed.length > 0 || (count === undefined ? hasIsolator : count > 0);
-  if (!isWanted) return { resources, offered: [], all: [] };
+  const parts = new OptionalParts(workDir, log);
+  const setting = JSON.stringify({ hasIsolator, count, listed });
+  if (!isWanted) {
+    parts.worked("gpus", undefined);
+    return { resources, offered: [], all: [] };
+  }
   const lastReport = { path: `${workDir}/gpu-report`, bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim() };
   const sources = {
     lastReport,
@@ -36,16 +42,24 @@ export async function openGpus(flags: AgentServerFlags, resources: Resources, wo
     deviceDirectory: "/dev",
   };
   const withoutGpus = async (reason: string): Promise<OpenedGpus> => {
-    log.error(`The agent offers no GPUs until its next start, because their discovery has failed: ${reason}`);
-    return { resources: resources.filter(({ name }) => name !== "gpus"), offered: [], all: await listDeviceNodes(sources) };
+    parts.failed("gpus", `${reason}. The agent offers no GPUs until its next start`);
+    return {
+      resources: resources.filter(({ name }) => name !== "gpus"),
+      offered: [],
+      all: await listDeviceNodes(sources),
+      hasFailed: true,
+    };
   };
   const found = await discoverGpus(sources, (message) => log.warn(message)).catch((error: Error) => error);
   if (found instanceof Error) return withoutGpus(found.message);
   const selected = selectGpus({ hasIsolator, count, listed }, found);
   // A driver that does not load creates no device nodes.
   if (!selected.ok && found.length === 0 && sources.nvidiaSmi !== undefined) return withoutGpus(selected.error);
+  if ((!selected.ok || found.length === 0) && parts.hasWorked("gpus", setting))
+    return withoutGpus(selected.ok ? "The machine's GPUs have disappeared. Check the driver with nvidia-smi" : selected.error);
   if (!selected.ok) throw new StartError(`agent: ${selected.error}`);
   const offered = selected.value;
+  parts.worked("gpus", found.length > 0 ? setting : undefined);
   logGpus(found, offered, log);
   const added = parseResources(count === undefined ? `gpus:${offered.length}` : "", flags.default_role);
   if (!added.ok) throw new StartError(`agent: --default_role: ${added.error}`);

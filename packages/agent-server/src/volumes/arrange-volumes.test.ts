@@ -71,7 +71,7 @@ it("resumes emptying a disk after a crash", () => {
     if (moved.push(from) > 1) throw new Error("crash");
     renameSync(from, to);
   };
-  expect(arrangeVolumes(steps, crash as typeof renameSync).problems).toEqual(["crash"]);
+  expect(arrangeVolumes(steps, { rename: crash as typeof renameSync }).problems).toEqual(["crash"]);
   expect(arrangeVolumes(steps)).toEqual({ done: ["r"], problems: [] });
   expect(readdirSync(path)).toEqual([".destroyed-1"]);
   expect(readdirSync(to)).toEqual(["a", "b"]);

@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import type { AgentEffect } from "@mesolite/agent";
 import { errorMessage } from "@mesolite/base/error-message";
 import { restrictVolume } from "@mesolite/containers";
+import type { ExtraDisks } from "./extra-disks.ts";
 
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
@@ -13,12 +14,13 @@ type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
  */
 export function arrangeVolumes(
   steps: Steps,
-  rename: typeof renameSync = renameSync,
+  { disks, rename = renameSync }: { readonly disks?: ExtraDisks; readonly rename?: typeof renameSync } = {},
 ): { readonly done: readonly string[]; readonly problems: readonly string[] } {
   const done: string[] = [];
   const problems: string[] = [];
   for (const step of steps) {
     try {
+      disks?.checkChange(step.path);
       if (step.kind === "make") makeVolume(step.path);
       else moveAway(step, rename);
       done.push(step.id);

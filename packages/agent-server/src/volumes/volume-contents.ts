@@ -7,7 +7,7 @@ import { isEmptyVolume } from "./volume-scripts.ts";
 export async function volumeContents(guard: VolumeGuard, volumes: readonly LocalVolume[]): Promise<ReadonlyMap<string, string>> {
   const contents = new Map<string, "partial" | "unused" | "mounted" | "outdated">();
   for (const volume of volumes) {
-    const isEmpty = await isEmptyVolume(volume.path).catch(() => true);
+    const isEmpty = guard.diskProblem(volume) === undefined && (await isEmptyVolume(volume.path).catch(() => true));
     const marker = guard.stateDir(volume);
     if (existsSync(`${marker}.filling`)) contents.set(volume.path, "partial");
     else if (existsSync(`${marker}.outdated`)) contents.set(volume.path, "outdated");

@@ -13,6 +13,7 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ContainerSpec, type VolumeLocation, volumesOf } from "@mesolite/base";
 import type { Containerizer, LaunchOutcome } from "@mesolite/containers";
+import type { ExtraDisks } from "./extra-disks.ts";
 import { type LocalVolume, TransferError, type VolumeUser } from "./transfer-context.ts";
 import { isEmptyVolume } from "./volume-scripts.ts";
 
@@ -29,6 +30,7 @@ const destroyTimeoutMs = 10_000;
 export class VolumeGuard {
   readonly #dir: string;
   readonly #volumes: () => readonly LocalVolume[];
+  readonly #disks: ExtraDisks | undefined;
   readonly #containers = new Map<string, Container>();
   /** The latest container of each volume since the agent started, by key. */
   readonly #lastUsers = new Map<string, string>();
@@ -37,7 +39,8 @@ export class VolumeGuard {
   /** The launches that the containerizer has not seen yet. Removing one cancels it. */
   readonly #waiting = new Set<string>();
 
-  constructor(workDir: string, volumes: () => readonly LocalVolume[]) {
+  constructor(workDir: string, volumes: () => readonly LocalVolume[], disks?: ExtraDisks) {
+    this.#disks = disks;
     this.#dir = `${workDir}/volumes/transfers`;
     this.#volumes = volumes;
   }
@@ -46,8 +49,14 @@ export class VolumeGuard {
     const volume = this.#volumes().find((one) => one.role === role && one.persistenceId === persistenceId);
     // The request may overtake the operation that creates the volume.
     if (!volume) throw new TransferError(`The agent on ${hostname()} has no volume ${persistenceId}`, true);
+    const problem = this.diskProblem(volume);
+    if (problem !== undefined) throw new TransferError(`${hostname()}: ${problem}`);
     if (!existsSync(volume.path)) throw new TransferError(`The directory ${volume.path} is missing on ${hostname()}`);
     return volume;
+  }
+
+  diskProblem({ path }: LocalVolume): string | undefined {
+    return this.#disks?.problemOf(path);
   }
 
   users(volumes: readonly LocalVolume[]): readonly VolumeUser[] {
@@ -176,6 +185,8 @@ export class VolumeGuard {
     try {
       // The iteration also visits the delays that are added in the meantime.
       for (const delay of this.#delays) if (mountsOf(spec, delay.volumes).length > 0) await delay.ended;
+      const [problem] = volumes.flatMap((volume) => this.diskProblem(volume) ?? []);
+      if (problem !== undefined) return failedLaunch(problem);
       const markers = volumes.map((volume) => this.stateDir(volume));
       if (markers.some((path) => this.#filling.has(path) || existsSync(`${path}.filling`)))
         return failedLaunch(

@@ -22,15 +22,17 @@ export async function removeSandbox(path: string): Promise<string | undefined> {
   }
 }
 
-/**
- * Returns the mount points at or below `path`, innermost first. In mountinfo, fields are separated by spaces, and spaces within a
- * field are escaped in octal.
- */
+/** In a line of mountinfo, fields are separated by spaces, and spaces within a field are escaped in octal. */
+export function mountPointOf(line: string): string {
+  return (line.split(" ")[4] ?? "").replace(/\\([0-7]{3})/g, (_, octal: string) =>
+    String.fromCharCode(Number.parseInt(octal, 8)),
+  );
+}
+
+/** Returns the mount points at or below `path`, innermost first. */
 async function mountsBelow(path: string): Promise<readonly string[]> {
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
-  const mounts = lines.map((line) =>
-    (line.split(" ")[4] ?? "").replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
-  );
+  const mounts = lines.map(mountPointOf);
   return mounts.filter((mount) => mount.startsWith(`${path}/`) || mount === path).toReversed();
 }
 

@@ -1,16 +1,19 @@
-import { containsResources, formatResources } from "@mesolite/resources";
+import { containsResources, formatResources, failedPartAttributes, hasMarker } from "@mesolite/resources";
 import { AgentInfo, type Attribute } from "@mesolite/wire";
 import type { AgentConfig } from "../state/config.ts";
 
 /**
- * Checks whether an agent that registered as `previous` may continue as `current`.
+ * Checks whether an agent that registered as `registered` may continue as `configured`. The failure or the return of an
+ * optional part is not a reconfiguration.
  * @returns a description of a change that the policy forbids, or undefined if there is none
  */
 export function forbiddenChange(
   policy: AgentConfig["reconfigurationPolicy"],
-  previous: AgentInfo,
-  current: AgentInfo,
+  registered: AgentInfo,
+  configured: AgentInfo,
 ): string | undefined {
+  const ignoresGpus = [registered, configured].some((info) => hasMarker(info, failedPartAttributes.gpus));
+  const [previous, current] = [withoutFailures(registered, ignoresGpus), withoutFailures(configured, ignoresGpus)];
   switch (policy) {
     case "any":
       return undefined;
@@ -19,6 +22,14 @@ export function forbiddenChange(
     case "equal":
       return identityChange(previous, current) ?? changed(previous, current);
   }
+}
+
+function withoutFailures({ attributes = [], resources = [], ...info }: AgentInfo, ignoresGpus: boolean): AgentInfo {
+  return {
+    ...info,
+    attributes: attributes.filter(({ name }) => !Object.values(failedPartAttributes).some((marker) => marker.name === name)),
+    resources: resources.filter(({ name }) => !ignoresGpus || name !== "gpus"),
+  };
 }
 
 function identityChange(previous: AgentInfo, current: AgentInfo): string | undefined {

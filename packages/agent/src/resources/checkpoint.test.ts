@@ -1,4 +1,4 @@
-import type { Resource } from "@mesolite/resources";
+import { failedPartAttributes, type Resource, scalarTotal } from "@mesolite/resources";
 import { describe, expect, it } from "vitest";
 import { resolveFilesPath } from "../sandboxes/files-path.ts";
 import { agentId, commandTask, free, masterPid, scalar, World } from "../../test/world.ts";
@@ -190,4 +190,44 @@ it("drops a task whose unreserved port is still reserved on the agent, because t
   expect(world.boxes.size).toBe(1);
   world.register();
   expect(world.last("t5")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_RESOURCES_UNKNOWN" });
+});
+
+describe("a failed part, under the reconfiguration policy equal", () => {
+  const reported = (world: World) => world.sent("ReregisterSlaveMessage").at(-1)?.agent;
+  const failed = { ...agentInfo, attributes: [failedPartAttributes.gpus] };
+
+  it.each([false, true])("GPUs leave and return with the agent's ID and their reservation (reboot: %s)", (reboots) => {
+    const working = { ...agentInfo, resources: [...agentInfo.resources, free("gpus", 4)] };
+    const world = new World({ agentInfo: working }).up();
+    checkpoint(world, reserved("gpus", 1));
+    for (const [info, count] of [
+      [failed, 1],
+      [working, 4],
+    ] as const) {
+      world.overrides = { agentInfo: info };
+      if (reboots) world.bootId += "+";
+      expect(world.crash().up().of("exit")).toEqual([]);
+      expect([reported(world)?.id?.value, scalarTotal(reported(world)?.resources ?? [], "gpus")]).toEqual([agentId, count]);
+      expect(world.agent.state.kept.resources).toHaveLength(1);
+    }
+  });
+
+  it("does not excuse another change", () => {
+    const world = up();
+    world.overrides = { agentInfo: { ...failed, resources: [free("cpus", 1)] } };
+    expect(world.crash().start().of("exit")[0]?.message).toContain("does not allow this change");
+  });
+
+  it("the master learns that Docker has returned during a registration", () => {
+    const world = up().crash().start();
+    world.feed({ kind: "dockerChanged", isFailing: true });
+    world.recover();
+    world.feed({ kind: "masterDetected", pid: masterPid });
+    world.advance(1_000);
+    expect(reported(world)?.attributes).toEqual([failedPartAttributes.docker]);
+    world.feed({ kind: "dockerChanged", isFailing: false });
+    world.master({ name: "mesos.internal.SlaveReregisteredMessage", body: { agent_id: { value: agentId } } });
+    world.advance(1_000);
+    expect(reported(world)?.attributes ?? []).toEqual([]);
+  });
 });

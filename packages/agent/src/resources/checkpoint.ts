@@ -11,6 +11,7 @@ import {
   unallocate,
   validateResources,
   withCheckpointed,
+  scalarTotal,
 } from "@mesolite/resources";
 import { AgentInfo, type internal } from "@mesolite/wire";
 import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
@@ -64,7 +65,7 @@ export function checkpointResources(turn: Turn, resources: Resources): string | 
 /** Reregistering immediately would invalidate the launch that usually follows an operation. */
 const refreshDelayMs = 1_000;
 
-/** Reregisters if overcommitted resources have been unreserved, or if unclaimed volumes have been claimed. */
+/** Reregisters if overcommitted resources have been unreserved, unclaimed volumes have been claimed, or Docker has returned. */
 export function refreshInfo(turn: Turn): void {
   const info = turn.state.phase === "running" ? changedInfo(turn.state) : undefined;
   if (!info) return;
@@ -73,9 +74,18 @@ export function refreshInfo(turn: Turn): void {
   reregister(turn);
 }
 
+/** A registration in progress keeps its info, because the master may confirm an earlier attempt. `refreshInfo` follows it. */
+export function onDockerChanged(turn: Turn, isFailing: boolean): void {
+  const { state } = turn;
+  state.isDockerFailing = isFailing;
+  if (state.phase === "recovering") state.info = changedInfo(state) ?? state.info;
+  else refreshInfo(turn);
+}
+
 function changedInfo(state: AgentState): AgentInfo | undefined {
   const { resources, attributes } = advertisedInfo(state);
-  return JSON.stringify(attributes) === JSON.stringify(state.info.attributes)
+  const hasSameGpus = scalarTotal(resources ?? [], "gpus") === scalarTotal(state.info.resources ?? [], "gpus");
+  return hasSameGpus && JSON.stringify(attributes) === JSON.stringify(state.info.attributes)
     ? undefined
     : { ...state.info, resources, attributes };
 }

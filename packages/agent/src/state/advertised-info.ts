@@ -5,11 +5,13 @@ import {
   scalarTotal,
   subtractResources,
   unclaimedVolumesAttributeName,
+  failedPartAttributes,
+  hasMarker,
 } from "@mesolite/resources";
 import type { AgentInfo, Attribute } from "@mesolite/wire";
 import type { AgentState } from "./agent-state.ts";
 
-type Sources = Pick<AgentState, "config" | "configuredInfo" | "kept" | "unclaimedVolumes">;
+type Sources = Pick<AgentState, "config" | "configuredInfo" | "kept" | "unclaimedVolumes" | "isDockerFailing">;
 
 /** Keeps the agent's offers small. Further volumes are listed when these have been claimed. */
 const maxListedVolumes = 200;
@@ -19,15 +21,26 @@ const maxListedVolumes = 200;
  * registered agent can release them. A machine that has shrunk therefore advertises the difference until it is unreserved.
  */
 export function advertisedInfo(sources: Sources): AgentInfo {
-  const { configuredInfo: info, unclaimedVolumes } = sources;
-  const lacking = overcommitted(sources);
+  const { unclaimedVolumes, isDockerFailing } = sources;
+  const info = withReservedGpus(sources);
+  const lacking = overcommitted({ ...sources, configuredInfo: info });
   const amounts = lacking.map(({ name, scalar }) => (scalar ? `${name}:${scalar.value}` : name));
   const added = [
     ...listAttribute("mesolite_overcommitted", amounts),
     ...listAttribute(unclaimedVolumesAttributeName, unclaimedVolumes.slice(0, maxListedVolumes)),
+    ...(isDockerFailing ? [failedPartAttributes.docker] : []),
   ];
   if (added.length === 0) return info;
   return { ...info, resources: addResources(info.resources ?? [], lacking), attributes: [...(info.attributes ?? []), ...added] };
+}
+
+/** Reservations outlast a failure of the GPUs, under every reconfiguration policy. */
+function withReservedGpus({ configuredInfo: info, kept }: Sources): AgentInfo {
+  if (!hasMarker(info, failedPartAttributes.gpus)) return info;
+  const reserved = kept.resources
+    .filter(({ name }) => name === "gpus")
+    .map(({ reservations: [first] = [], ...plain }) => (first?.type === "STATIC" ? { ...plain, reservations: [first] } : plain));
+  return { ...info, resources: addResources(info.resources ?? [], reserved) };
 }
 
 function listAttribute(name: string, items: readonly string[]): readonly Attribute[] {

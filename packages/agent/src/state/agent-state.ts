@@ -36,6 +36,7 @@ export interface AgentState {
   readonly bootId: string;
   /** Whether the host has rebooted since the containers in the store were started. */
   readonly rebooted: boolean;
+  isDockerFailing?: boolean;
   /**
    * The version of the agent's resources: a UUID in text form that changes with every process start and registration attempt. If
    * a launch carries a different version, the master sent it before it knew which tasks are running on this agent. The agent

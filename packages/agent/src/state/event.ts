@@ -152,6 +152,8 @@ export type AgentEvent =
   | AgentStarted
   | ContainersRecovered
   | { readonly kind: "clusterRangeChanged"; readonly range: string | undefined }
+  /** The agent has started without its Docker Engine, or has connected to it since. */
+  | { readonly kind: "dockerChanged"; readonly isFailing: boolean }
   | ContainerAddressed
   | ContainerStarted
   | ContainerLaunchFailed

@@ -14,6 +14,7 @@ import { checkContainerNetworks, type ContainerFindings } from "./container-netw
 import { checkDowngrade } from "./plain-text.ts";
 import { headOf, type OtherServer, type Risk } from "./unauthenticated-access.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
+import { cleanText } from "../terminal/print.ts";
 
 export interface ManagedFindings {
   readonly servers: readonly OtherServer[];
@@ -22,7 +23,7 @@ export interface ManagedFindings {
   readonly checked: readonly string[];
   /** Whether the findings cover the ZooKeeper nodes of the master and Marathon. */
   readonly coversZooKeeper: boolean;
-  /** Lines about the programs that machines lack. */
+  /** Lines about the programs and the optional parts that machines lack. */
   readonly programs?: string;
   readonly containers?: ContainerFindings;
   readonly network?: ContainerFindings;
@@ -40,7 +41,7 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
     const unchecked = isExpected ? [`The cluster API was not checked: ${outcome.message}`] : [];
     return { servers: [], unchecked, checked: [], coversZooKeeper: false };
   }
-  const [{ machines, quorum }, { zookeeper }] = outcome.value;
+  const [{ machines, quorum, warnings }, { zookeeper }] = outcome.value;
   const risks = await queryAgents(machines, checkMemberDaemon);
   const silent = machines.filter((_, index) => risks[index] === undefined).map(({ name }) => name);
   const count = machines.length - silent.length;
@@ -67,7 +68,7 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
       ...(isEnsembleChecked ? [quorum.isManaged ? "ZooKeeper (over TLS)" : "ZooKeeper"] : []),
     ],
     coversZooKeeper: true,
-    programs: missingProgramsText(machines),
+    programs: missingProgramsText(machines) + failedPartsText(warnings),
     network: clusterNetworkFindings(outcome.value[0]),
     containers: await checkContainerNetworks(
       client,
@@ -84,6 +85,10 @@ function missingProgramsText(machines: readonly Member[]): string {
       : `Warning: volumes cannot be ${action} on ${headOf(names)}. Run there: sudo apt install ${program}\n`;
   });
   return lines.join("");
+}
+
+function failedPartsText(warnings: ClusterStatus["warnings"] = []): string {
+  return warnings.map(({ code, text }) => (code === "partFailing" ? `Warning: ${cleanText(text)}\n` : "")).join("");
 }
 
 function urlOf({ ip, ports }: Member): string {

@@ -117,6 +117,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #closing = new AbortController();
   readonly #infoCalls = new SharedCalls<EngineInfo>();
   #defaultLogDriver: string | undefined;
+  #assumesNoContainers = false;
 
   /**
    * @param launching the launch services, which are shared with other containerizers. The caller must close them after closing
@@ -324,7 +325,25 @@ export class DockerContainerizer implements Containerizer {
   /**
    * @throws EngineError if the engine does not respond. The state of the containers is then unknown, so the agent must not start.
    */
-  recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
+  async recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
+    await this.#dependencies.launching.runner.clearTools();
+    return this.#assumesNoContainers
+      ? new Map(specs.map(({ containerId }) => [containerId, { kind: "gone" }]))
+      : this.reconcile(specs);
+  }
+
+  /** Whether the runtime directory shows a container that was launched and not destroyed. */
+  hasRuntimeState(): boolean {
+    return this.#files.list().length > 0;
+  }
+
+  /** Makes `recover` work without the engine. Call `reconcile` before the first launch. */
+  assumeNoContainers(): void {
+    this.#assumesNoContainers = true;
+  }
+
+  /** Adopts these containers, and removes all others of this agent. @throws EngineError */
+  reconcile(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
     return recoverContainers(specs, {
       ...this.#dependencies,
       containers: this.#containers,

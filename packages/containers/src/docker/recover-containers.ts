@@ -27,7 +27,6 @@ export async function recoverContainers(
   specs: readonly ContainerSpec[],
   parts: RecoveryDependencies,
 ): Promise<ReadonlyMap<string, RecoveredContainer>> {
-  await parts.launching.runner.clearTools();
   for (const id of parts.files.list()) await releaseSubPaths(parts.files.subPathDirectory(id));
   const known = await listMesosContainers(parts.engine, parts.settings.ownerTag);
   parts.attachments.recover(specs);

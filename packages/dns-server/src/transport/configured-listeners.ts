@@ -15,6 +15,12 @@ export function listInterfaces(): ReturnType<typeof networkInterfaces> {
   }
 }
 
+interface ListenFailure {
+  readonly address: string;
+  readonly message: string;
+  readonly isInUse: boolean;
+}
+
 export interface ConfiguredListenersParts {
   readonly listen: (address: string, port: number) => Promise<DnsListener>;
   readonly ips: readonly string[];
@@ -33,6 +39,7 @@ export class ConfiguredListeners {
   readonly #parts: ConfiguredListenersParts;
   /** The value is undefined for an address on which listening has failed. */
   readonly #open = new Map<string, DnsListener | undefined>();
+  #firstFailures: readonly ListenFailure[] | undefined;
 
   constructor(parts: ConfiguredListenersParts) {
     this.#parts = parts;
@@ -46,9 +53,13 @@ export class ConfiguredListeners {
     return external.length > 0 ? external : open;
   }
 
-  /** @throws StartError if an address in `--ip` fails, or if every address of a wildcard fails */
+  /**
+   * A further call only checks whether `refresh` has succeeded since.
+   * @throws StartError if an address in `--ip` fails, or if every address of a wildcard fails
+   */
   async start(): Promise<void> {
-    const failures = await this.#update();
+    this.#firstFailures ??= await this.#update();
+    const failures = this.#firstFailures.filter(({ address }) => !this.#open.get(address));
     const fatal = failures.find(({ address }) => this.#parts.ips.includes(address) || this.addresses.length === 0);
     if (fatal) throw new StartError(`dns: ${fatal.message}`, 1, fatal.isInUse ? "addressInUse" : "listenFailed");
     for (const { message } of failures) this.#parts.log.warn(message);
@@ -60,7 +71,7 @@ export class ConfiguredListeners {
   }
 
   /** Returns the failures that are new. */
-  async #update(): Promise<{ readonly address: string; readonly message: string; readonly isInUse: boolean }[]> {
+  async #update(): Promise<ListenFailure[]> {
     const { ips, interfaces, listen } = this.#parts;
     const wanted = new Set(ips.flatMap((ip) => expandWildcard(ip, interfaces)));
     const failures = [];

@@ -371,6 +371,7 @@ export function mismatchText(mismatch: Mismatch): string {
         return mismatch.found === undefined
           ? "the agent cannot load stored images or project files: it or the master runs an older release, or it has no --marathon"
           : `the image is built for ${mismatch.needsPlatform.join(" and ")}, but the agent is ${mismatch.found}`;
+      if (mismatch.failedPart) return `the agent's ${partNames[mismatch.failedPart]} has failed`;
       if (mismatch.needsNetwork) return "the agent is not on the cluster network";
       if (mismatch.needsDocker) return "the agent cannot run images, because it was started without Docker";
       return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
@@ -396,6 +397,8 @@ export function mismatchText(mismatch: Mismatch): string {
       return unreachable(mismatch);
   }
 }
+
+const partNames = { gpus: "GPU driver", docker: "Docker Engine" };
 
 function reservedText(roles: readonly string[]): string {
   const named = roles.filter((role) => role !== "*").map((role) => `"${role}"`);
@@ -424,6 +427,8 @@ export function fitText(change: WithoutText<FitChange>): string {
     case "upgradeAgent":
       if (change.needsPlatform !== undefined)
         return `use a ${change.needsPlatform} machine with the current release, or push the image for the agent's platform`;
+      if (change.failedPart)
+        return `repair the ${partNames[change.failedPart]}; "mesolite cluster status" and the agent's log show the error`;
       if (change.needsNetwork) return 'add the machine with "mesolite join", or see "mesolite cluster status" if it is a member';
       return change.needsDocker
         ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'

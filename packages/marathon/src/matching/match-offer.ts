@@ -1,5 +1,13 @@
 import { type Random, must, type UploadSource } from "@mesolite/base";
-import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
+import {
+  fromMillis,
+  fullDiskAttribute,
+  hasMarker,
+  noImagesAttribute,
+  noVolumesAttribute,
+  toMillis,
+  failedPartAttributes,
+} from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
@@ -117,10 +125,23 @@ export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedI
     ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
     ...networkMismatches(context.config, app, offer.url?.address.ip),
     ...platformMismatches(context.config, app, offer),
+    ...failedPartMismatches(app, offer),
     ...volumeSupportMismatches(app, offer),
     ...maintenance(offer, context),
     ...(hasMarker(offer, fullDiskAttribute) ? [{ reason: "AgentMaintenance", isDiskFull: true } as const] : []),
   ];
+}
+
+/** These are not among the `constraintMismatches`, because the agent remains a place for the app once it is repaired. */
+function failedPartMismatches(app: App, offer: Offer): Mismatch[] {
+  return (["gpus", "docker"] as const)
+    .filter((part) => hasMarker(offer, failedPartAttributes[part]) && (part === "gpus" ? app.gpus > 0 : usesImage(app)))
+    .map((failedPart) => ({
+      reason: "UnfulfilledConstraint",
+      constraint: [failedPartAttributes[failedPart].name, "UNLIKE", "failed"],
+      found: "failed",
+      failedPart,
+    }));
 }
 
 export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {

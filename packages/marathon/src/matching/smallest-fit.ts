@@ -7,6 +7,7 @@ import {
   noVolumesAttribute,
   platformAttributeName,
   toMillis,
+  failedPartAttributes,
 } from "@mesolite/resources";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import { type ForeignRoles, isForeignAgent, isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
@@ -115,6 +116,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
       if (mismatch.needsPlatform) return { kind: "upgradeAgent", needsPlatform: mismatch.needsPlatform[0] ?? "linux" };
+      if (mismatch.failedPart) return { kind: "upgradeAgent", failedPart: mismatch.failedPart };
       if (mismatch.needsNetwork) return { kind: "upgradeAgent", needsNetwork: true };
       return mismatch.needsDocker ? { kind: "upgradeAgent", needsDocker: true } : relaxConstraint(app, offer, mismatch, placed);
     case "NoCorrespondingReservationFound":
@@ -221,6 +223,7 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
         const platform = { name: platformAttributeName, type: "TEXT", text: { value: change.needsPlatform } } as const;
         return { app, offer: { ...offer, attributes: [...(offer.attributes ?? []), platform] } };
       }
+      if (change.failedPart) return { app, offer: withoutAttribute(offer, failedPartAttributes[change.failedPart]) };
       if (change.needsNetwork) return { app, offer: { ...offer, url: undefined } };
       return { app, offer: withoutAttribute(offer, change.needsDocker ? noImagesAttribute : noVolumesAttribute) };
     case "freeDisk":

@@ -1,5 +1,12 @@
 /** Attributes that the master adds to an agent in offers and listings. They are never written to the registry. */
-import { fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, platformAttributeName } from "@mesolite/resources";
+import {
+  fullDiskAttribute,
+  hasMarker,
+  noImagesAttribute,
+  noVolumesAttribute,
+  platformAttributeName,
+  failedPartAttributes,
+} from "@mesolite/resources";
 import type { AgentInfo, Attribute, Offer } from "@mesolite/wire";
 import type { AgentRecord } from "./agent.ts";
 
@@ -27,7 +34,7 @@ export function advertisedInfo(agent: Marked, { isImageAware = true } = {}): Age
 
 /** Returns whether an offer has a marker that its agent no longer has. */
 export function hasStaleMarker(offer: Offer, agent: Marked): boolean {
-  return [noVolumesAttribute, fullDiskAttribute, noImagesAttribute].some(
+  return [noVolumesAttribute, fullDiskAttribute, noImagesAttribute, ...Object.values(failedPartAttributes)].some(
     (marker) => hasMarker(offer, marker) && !hasMarker(advertisedInfo(agent), marker),
   );
 }

@@ -15,6 +15,7 @@ import { DaemonHistory } from "./daemon-history.ts";
 import { daemonProblem } from "./daemon-problem.ts";
 import { diskWarnings } from "./disk-warnings.ts";
 import { probe, type ProbeTarget } from "./probe.ts";
+import { failedPartWarnings } from "./failed-parts.ts";
 
 const intervalMs = 4_000;
 const retryIntervalMs = 1_000;
@@ -47,6 +48,7 @@ export class HealthMonitor {
   readonly #docker = new DaemonHistory(performance.now());
   #dockerRoot: string | undefined;
   #diskWarnings: readonly ClusterWarning[] = [];
+  #partWarnings: readonly ClusterWarning[] = [];
 
   /** @param components returns the supervisor's view of the daemons */
   constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log) {
@@ -72,7 +74,7 @@ export class HealthMonitor {
   async report(): Promise<Pick<MachineReport, "components" | "warnings">> {
     // A daemon that has just started, or has just been repaired, is reported as working without a delay.
     const doubtful = this.#components().filter((component) => !this.#historyOf(component).isResponding);
-    const checks = [...doubtful.map(({ name }) => this.#checkDaemon(name)), this.#checkDisks()];
+    const checks = [...doubtful.map(({ name }) => this.#checkDaemon(name)), this.#checkDisks(), this.#checkParts()];
     if (!this.#docker.isResponding) checks.push(this.#checkDocker());
     await Promise.race([Promise.allSettled(checks), sleep(refreshTimeoutMs, undefined, { ref: false })]);
     const awaitsDocker = this.#dockerSocket !== undefined && this.#docker.verdict(performance.now()).kind === "starting";
@@ -86,7 +88,10 @@ export class HealthMonitor {
         problem: daemonProblem(this.#machine, component, verdict, this.#addressOf(component.name)?.port),
       };
     });
-    return { components, warnings: [...this.#diskWarnings, ...this.#dockerWarnings(), ...this.#checkpointWarnings()] };
+    return {
+      components,
+      warnings: [...this.#diskWarnings, ...this.#dockerWarnings(), ...this.#partWarnings, ...this.#checkpointWarnings()],
+    };
   }
 
   /** Probes a daemon now. */
@@ -151,8 +156,8 @@ export class HealthMonitor {
 
   #checkDisks(): Promise<void> {
     return this.#shared("disks", async () => {
-      const { layout, config } = this.#machine;
-      const workDirs = stopOrder.map((name) => operatorFlag(config.flags, name, "work_dir") ?? layout.workDir(name));
+      const { layout } = this.#machine;
+      const workDirs = stopOrder.map((name) => this.#workDirOf(name));
       this.#diskWarnings = await diskWarnings([
         layout.dir,
         ...workDirs,
@@ -161,6 +166,19 @@ export class HealthMonitor {
         this.#dockerRoot ?? layout.dir,
       ]);
     });
+  }
+
+  #checkParts(): Promise<void> {
+    return this.#shared("parts", async () => {
+      const running = this.#components().filter(({ isRunning }) => isRunning);
+      const warnings = await Promise.all(running.map(({ name }) => failedPartWarnings(name, this.#workDirOf(name))));
+      this.#partWarnings = warnings.flat();
+    });
+  }
+
+  #workDirOf(name: ComponentName): string {
+    const { layout, config } = this.#machine;
+    return operatorFlag(config.flags, name, "work_dir") ?? layout.workDir(name);
   }
 
   /** Records the result of a probe, and returns the fields of its response. */

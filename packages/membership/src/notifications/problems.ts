@@ -28,6 +28,7 @@ const warningRules: readonly {
     ],
     title: (name) => `The machine ${name} is failing`,
   },
+  { topic: "part", codes: ["partFailing"], title: (name) => `A part of the machine ${name} is failing` },
   { topic: "expiry", codes: ["certificateExpiry"], title: (name) => `The certificate of ${name} expires soon` },
   { topic: "ca", codes: ["caExpiry"], title: () => "The cluster's CA certificate expires soon" },
   { topic: "backups", codes: ["backupFailed", "volumeBackups"], title: () => "Backups are failing" },

@@ -4,7 +4,7 @@ import { errorMessage } from "@mesolite/base/error-message";
 import type { MarathonClient } from "@mesolite/client";
 import { FromFiles, readIdentity, validityProblem } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
-import { StartError } from "@mesolite/service";
+import { StartError, OptionalParts } from "@mesolite/service";
 import { PasswordChecker } from "../access/password-checker.ts";
 import type { ProxyExtension } from "../extension.ts";
 import type { ProxyFlags } from "../flags.ts";
@@ -28,7 +28,11 @@ export interface TlsExtensionParts {
  */
 export async function openTlsExtension(parts: TlsExtensionParts): Promise<ProxyExtension & { stop(): Promise<void> }> {
   const { flags, marathon, routes, hasCurrentRoutes, log } = parts;
-  const fallback = openDefaultCertificate(flags, log);
+  const fallback = new OptionalParts(flags.work_dir, log).open(
+    "default_certificate",
+    flags.default_certificate && `${flags.default_certificate} ${flags.default_key ?? ""}`,
+    () => openDefaultCertificate(flags, log),
+  );
   const store = new CertificateStore(log);
   const cache = flags.work_dir === undefined ? undefined : new CertificateCache(join(flags.work_dir, "certificates"), store, log);
   await cache?.load();

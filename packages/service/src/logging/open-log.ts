@@ -1,12 +1,14 @@
 import { errorMessage } from "@mesolite/base/error-message";
 import { createLogger, type Logger, type LogLevel } from "@mesolite/runtime";
 import { StartError } from "../lifecycle/daemon.ts";
+import { OptionalParts } from "../lifecycle/optional-parts.ts";
 
 /** The logging flags. Marathon has only `--logging_level`. */
 export interface LogFlags {
   readonly logging_level: string | undefined;
   readonly log_dir?: string | undefined;
   readonly quiet?: boolean;
+  readonly work_dir?: string | undefined;
 }
 
 const levels: Readonly<Record<string, LogLevel>> = {
@@ -39,11 +41,17 @@ export function openLog(
   if (level === undefined)
     throw new StartError(`${program}: --logging_level=${levelText}: expected one of ${Object.keys(levels).join(", ")}`);
   const quiet = fixed.quiet ?? flags.quiet ?? false;
-  try {
-    return createLogger({ program, level, quiet, ...(logDir === undefined ? {} : { logDir }) });
-  } catch (error) {
-    throw new StartError(
-      `${program}: --log_dir=${logDir}: ${errorMessage(error)}; choose a directory that this user can write to`,
-    );
-  }
+  const open = (): Logger => {
+    try {
+      return createLogger({ program, level, quiet, ...(logDir === undefined ? {} : { logDir }) });
+    } catch (error) {
+      throw new StartError(
+        `${program}: --log_dir=${logDir}: ${errorMessage(error)}; choose a directory that this user can write to`,
+      );
+    }
+  };
+  const terminal = createLogger({ program, level });
+  return (
+    new OptionalParts(fixed.logDir === undefined ? flags.work_dir : undefined, terminal).open("log_dir", logDir, open) ?? terminal
+  );
 }

@@ -39,6 +39,7 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   checkFinished: true,
   completionTimeReached: true,
   clusterRangeChanged: true,
+  dockerChanged: true,
   containerAddressed: true,
   containerExited: true,
   containerGpusSet: true,

@@ -14,13 +14,22 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   const last = rows.at(-1);
   // Marathon reports the need for Docker or the cluster network as a constraint, but the app does not define it.
   const needs = (field: string): boolean => why.agents.some(({ mismatches }) => mismatches.some((mismatch) => field in mismatch));
+  const hasFailed = (part: string): boolean =>
+    why.agents.some(({ mismatches }) => mismatches.some((one) => "failedPart" in one && one.failedPart === part));
   const implicit = [
-    ...(needs("needsDocker") ? ["Docker"] : []),
+    ...(hasFailed("gpus") ? ["GPU"] : []),
+    ...(needs("needsDocker") || hasFailed("docker") ? ["Docker"] : []),
     ...(needs("needsNetwork") ? [messages.networkRule] : []),
     ...(needs("needsPlatform") ? [messages.platformRule] : []),
   ];
   const isOnlyImplicit = implicit.length > 0 && last?.rule === "UnfulfilledConstraint" && !app.constraints?.length;
-  const lacking = needs("needsPlatform") ? "platform" : needs("needsNetwork") ? "network" : "docker";
+  const lacking = needs("needsPlatform")
+    ? "platform"
+    : needs("needsNetwork")
+      ? "network"
+      : hasFailed("gpus")
+        ? "InsufficientGpus"
+        : "docker";
   return (
     <>
       {last?.left === 0 && <p className="muted">{messages.noneLeft(all, isOnlyImplicit ? lacking : last.rule)}</p>}

@@ -36,16 +36,18 @@ export const mismatch = renderer<Mismatch, "reason">("reason", {
     "held" in item
       ? `邀约中只有${reservations(item.held)}的资源，而应用只接受${reservations(item.accepted)}的资源`
       : `邀约属于角色 ${item.offered}，而应用的角色是 ${item.wanted}`,
-  UnfulfilledConstraint: ({ constraint, found, needsDocker, needsNetwork, needsPlatform }) =>
-    needsPlatform
-      ? found === undefined
-        ? "该节点无法加载集群中的镜像或项目文件：节点或主节点版本过旧，或未设置 --marathon"
-        : `镜像的平台是 ${needsPlatform.join("、")}，而该节点是 ${found}`
-      : needsNetwork
-        ? "该节点未接入集群网络"
-        : needsDocker
-          ? "该节点启动时未启用 Docker，无法运行镜像"
-          : `不满足约束 ${constraint.join(" ")}（该节点的 ${constraint[0]} ${found === undefined ? "未设置" : `为 ${found}`}）`,
+  UnfulfilledConstraint: ({ constraint, found, failedPart, needsDocker, needsNetwork, needsPlatform }) =>
+    failedPart
+      ? `该节点的 ${failedPart === "gpus" ? "GPU 驱动" : "Docker 引擎"}出现故障`
+      : needsPlatform
+        ? found === undefined
+          ? "该节点无法加载集群中的镜像或项目文件：节点或主节点版本过旧，或未设置 --marathon"
+          : `镜像的平台是 ${needsPlatform.join("、")}，而该节点是 ${found}`
+        : needsNetwork
+          ? "该节点未接入集群网络"
+          : needsDocker
+            ? "该节点启动时未启用 Docker，无法运行镜像"
+            : `不满足约束 ${constraint.join(" ")}（该节点的 ${constraint[0]} ${found === undefined ? "未设置" : `为 ${found}`}）`,
   NoCorrespondingReservationFound: ({ needsUpgrade }) =>
     needsUpgrade ? "该节点需要升级才能支持持久卷" : "等待中的实例的持久卷都在其他节点上",
   AgentMaintenance: (item) => ("isDiskFull" in item ? "该节点的磁盘已满" : "该节点正在维护或即将维护"),
@@ -90,14 +92,16 @@ export const fitChange = renderer<FitChange, "kind">("kind", {
   },
   maintenance: ({ endMs }) =>
     endMs === undefined ? "结束该节点的维护" : `等待维护于 ${new Date(endMs).toLocaleString("zh")} 结束`,
-  upgradeAgent: ({ needsDocker, needsNetwork, needsPlatform }) =>
-    needsPlatform !== undefined
-      ? `使用运行当前版本的 ${needsPlatform} 机器，或推送适用于该节点平台的镜像`
-      : needsNetwork
-        ? "使用 mesolite join 加入该机器；如果它已是成员，请查看 mesolite cluster status"
-        : needsDocker
-          ? "安装 Docker 后重新运行 mesolite init、join 或 up，或使用 --containerizers=mesos,docker 启动节点"
-          : "将该节点升级到支持持久卷的版本",
+  upgradeAgent: ({ failedPart, needsDocker, needsNetwork, needsPlatform }) =>
+    failedPart
+      ? "修复该故障；错误信息见 mesolite cluster status 和节点日志"
+      : needsPlatform !== undefined
+        ? `使用运行当前版本的 ${needsPlatform} 机器，或推送适用于该节点平台的镜像`
+        : needsNetwork
+          ? "使用 mesolite join 加入该机器；如果它已是成员，请查看 mesolite cluster status"
+          : needsDocker
+            ? "安装 Docker 后重新运行 mesolite init、join 或 up，或使用 --containerizers=mesos,docker 启动节点"
+            : "将该节点升级到支持持久卷的版本",
   freeDisk: () => "清理该节点工作目录所在的磁盘",
   label: ({ name, value }) => `将标签 ${name} 设为 ${value}`,
 });
