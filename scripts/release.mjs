@@ -13,7 +13,8 @@ const usage = `Usage: npm run release -- [OPTIONS]
   --fast             compress less
   --no-build         pack the existing build
 
-It needs Linux, dpkg-deb for a .deb, and rpmbuild for an .rpm. packaging/node.json pins the included Node.js.`;
+It needs Linux, curl, dpkg-deb for a .deb, and rpmbuild for an .rpm. packaging/node.json pins the included Node.js.
+ZooKeeper comes from Maven Central, or from the mirror in MESOLITE_MAVEN_REPOSITORY.`;
 
 try {
   const { values } = parseArgs({

@@ -6,6 +6,7 @@ import { basename, join } from "node:path";
 import { formats } from "./formats.mjs";
 import { addRuntime, pinnedNode } from "./node-runtime.mjs";
 import { packNpmPackage } from "./npm-package.mjs";
+import { addZooKeeper } from "./zookeeper-jars.mjs";
 
 /** @throws if the request is invalid, or needs a tool that is missing */
 export function checkRequest(request) {
@@ -50,6 +51,7 @@ export function buildRelease({ formats: wanted, architectures = ["x64"], out, ve
         execFileSync("tar", ["-xzf", npmPackage, "-C", tree, "--strip-components=1", "--touch"]);
         const manifest = JSON.parse(readFileSync(join(tree, "package.json"), "utf8"));
         addRuntime(tree, manifest, arch, work);
+        addZooKeeper(tree);
         publish(format.pack({ directory, tree, manifest, arch, isFast }));
         rmSync(directory, { recursive: true });
       }

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSy
 import { dirname, join, relative } from "node:path";
 import { root } from "../prepare.mjs";
 import { completionFiles, pinnedNode } from "./node-runtime.mjs";
+import { zookeeperVersion } from "./zookeeper-jars.mjs";
 
 export const formats = {
   deb: { tool: "dpkg-deb", install: "apt install dpkg, or dnf install dpkg", pack: packDeb },
@@ -88,6 +89,7 @@ function copyrightText(tree) {
 Mesolite: ${home}/LICENSE, on Debian also /usr/share/common-licenses/Apache-2.0
 Bundled libraries: ${home}/dist/third-party-licenses.txt
 Node.js ${pinnedNode.version}: ${home}/runtime/LICENSE
+Apache ZooKeeper ${zookeeperVersion} and its libraries: LICENSE and NOTICE in ${home}/runtime/zookeeper
 `;
 }
 

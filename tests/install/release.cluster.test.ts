@@ -3,10 +3,12 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, onTestFinished } from "vitest";
 import { need } from "../support/needs.ts";
 import { repository } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
+import { TestMachine } from "../support/machines/cluster-machines.ts";
+import { addMachines } from "../support/machines/machines.ts";
 
 const readJson = (path: string) => JSON.parse(readFileSync(join(repository, path), "utf8"));
 const { version, bin } = readJson("package.json") as { version: string; bin: Record<string, string> };
@@ -88,15 +90,34 @@ describe("npm run release", { timeout: 300_000 }, () => {
     const tree = join(directory, "mesolite");
     expect(run(`${tree}/runtime/bin/node`, "--version")).toBe(`v${readJson("packaging/node.json").version}\n`);
     for (const name of Object.keys(bin)) expect(run(`${tree}/bin/${name}`, "--version")).toMatch(/\d+\.\d+\.\d+/);
-    const licences = ["LICENSE", "NOTICE", "runtime/LICENSE", "dist/third-party-licenses.txt"];
+    const licences = [
+      "LICENSE",
+      "NOTICE",
+      "runtime/LICENSE",
+      "runtime/zookeeper/LICENSE",
+      "runtime/zookeeper/NOTICE",
+      "dist/third-party-licenses.txt",
+    ];
     expect(licences.filter((path) => !existsSync(join(tree, path)))).toEqual([]);
   });
 
-  test("the .rpm installs a working program", (context) => {
-    need(context, "root", "rpm");
+  test("the .rpm installs a program whose init needs no ZooKeeper and no network", async (context) => {
+    need(context, "netns", "rpm", "jdk");
     const root = join(scratch.path, "rpm-root");
     // The directory has no shell for the scripts, which are those of the .deb.
     run("rpm", "--root", root, "--install", "--nodeps", "--noscripts", release("rpm"));
     expect(run(`${root}/usr/bin/mesolite`, "--version")).toContain(`mesolite ${version} `);
+
+    const env = { PATH: "/run/package/bin:/usr/sbin:/usr/bin:/sbin:/bin" };
+    const spec = { name: "a", ip: "192.168.155.11", mounts: { "/run/package": `${root}/usr` }, env };
+    const machines = await addMachines(scratch.path, [spec], TestMachine);
+    onTestFinished(machines.remove);
+    const [a] = machines.all;
+    await a.run("mount -t tmpfs empty /usr/share/java");
+    expect(await a.setUp("init")).not.toMatch(/Downloading|Installing/);
+    const server = await a.run("ps -ww -o uid=,args= -C java");
+    expect(server).toMatch(/^ *[1-9]/);
+    expect(server).toContain(`${a.dir}/lib/zookeeper-`);
+    expect(server).not.toContain("/run/package");
   });
 });

@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
 import { constants, existsSync } from "node:fs";
-import { access, readdir } from "node:fs/promises";
-import { delimiter, join } from "node:path";
+import { access, readdir, readFile } from "node:fs/promises";
+import { delimiter, join, basename, dirname } from "node:path";
 import { promisify } from "node:util";
+import { releasedFile } from "@mesolite/service";
 import { stablePath } from "../components/stable-path.ts";
 import { findPrograms } from "../machine/system-packages.ts";
-import { pinnedJars, releaseDirOf } from "./pinned-release.ts";
+import { pinnedJars, releaseDirOf, storeJar } from "./pinned-release.ts";
 
 export interface ZooKeeperInstallation {
   /** The absolute path of the `java` program. */
@@ -17,8 +18,8 @@ const minJavaVersion = 11;
 const packagedJarDir = "/usr/share/java";
 
 /**
- * Finds Java and ZooKeeper. A release that was fetched into the machine's directory `dir` comes first, so that installing an
- * older package later does not downgrade the server.
+ * Finds Java and ZooKeeper. A release that is in the machine's directory `dir` comes first, so that installing an
+ * older package later does not downgrade the server. Then comes the distribution's, and then the one in Mesolite's package.
  */
 export async function findZooKeeper(dir: string): Promise<ZooKeeperInstallation | undefined> {
   const classpath = await findJars(dir);
@@ -26,14 +27,40 @@ export async function findZooKeeper(dir: string): Promise<ZooKeeperInstallation 
   return classpath && java ? { java, classpath } : undefined;
 }
 
-export async function findJars(dir: string, jarDir = packagedJarDir): Promise<string[] | undefined> {
-  const fetched = pinnedJars.map(({ name }) => join(releaseDirOf(dir), name));
-  if (fetched.every((jar) => existsSync(jar))) return fetched;
+export async function findJars(
+  dir: string,
+  jarDir = packagedJarDir,
+  bundleDir = join(releasedFile("build.json"), "../../runtime/zookeeper"),
+): Promise<string[] | undefined> {
+  const [own, bundled] = [pinnedJarsIn(releaseDirOf(dir)), pinnedJarsIn(bundleDir)];
+  if (own) return own;
+  const libraries = await readdir(dirname(releaseDirOf(dir))).catch(() => []);
+  if (bundled && libraries.some((name) => name.startsWith("zookeeper-"))) return bundled;
   // The manifest of the packaged jar lists its dependencies, except for a logging backend and the parts of Netty for TLS.
   const packaged = ["zookeeper", "slf4j-simple", "netty-codec", "netty-resolver"].map((name) => join(jarDir, `${name}.jar`));
   const names = await readdir(jarDir).catch(() => []);
   const isRecent = names.some((name) => isSupportedVersion(/^zookeeper-(\d[\d.]*)\.jar$/.exec(name)?.[1] ?? ""));
-  return isRecent && packaged.every((jar) => existsSync(jar)) ? packaged : undefined;
+  return isRecent && packaged.every((jar) => existsSync(jar)) ? packaged : bundled;
+}
+
+function pinnedJarsIn(directory: string): string[] | undefined {
+  const jars = pinnedJars.map(({ name }) => join(directory, name));
+  return jars.every((jar) => existsSync(jar)) ? jars : undefined;
+}
+
+/**
+ * Copies the jars of Mesolite's package into the machine's directory. A JVM opens jars when it first needs them, and by then an
+ * upgrade or a downgrade may have removed those of the package.
+ */
+export async function withOwnJars(dir: string, found: ZooKeeperInstallation): Promise<ZooKeeperInstallation> {
+  if (!found.classpath.every((jar) => pinnedJars.some(({ name }) => name === basename(jar)))) return found;
+  try {
+    // This also corrects the mode of the jars that releases up to 0.4.0 have downloaded.
+    for (const jar of found.classpath) await storeJar(releaseDirOf(dir), basename(jar), await readFile(jar));
+  } catch {
+    // The server must also start on a full disk.
+  }
+  return { ...found, classpath: pinnedJarsIn(releaseDirOf(dir)) ?? found.classpath };
 }
 
 /** Whether a version of ZooKeeper, such as "3.8.0-11", is 3.8 or later. */

@@ -15,7 +15,7 @@ const dnfJavaPackages = ["java-21-openjdk-headless", "java-17-openjdk-headless",
 
 /**
  * Installs Java and ZooKeeper, if they are missing. Packages are used only when running as root. Without a recent package of
- * ZooKeeper, the pinned release is downloaded into the machine's directory.
+ * ZooKeeper, an installation from npm downloads the pinned release into the machine's directory.
  * @throws an error with a remedy
  */
 export async function installZooKeeper({ dir, report }: InstallOptions): Promise<ZooKeeperInstallation> {

@@ -9,7 +9,7 @@ import { listenHttp } from "@mesolite/net";
 import { makeCa } from "@mesolite/net/make-certificates";
 import { silentLog } from "@mesolite/runtime";
 import { layoutOf } from "../machine/layout.ts";
-import { findJars } from "./find-zookeeper.ts";
+import { findJars, withOwnJars } from "./find-zookeeper.ts";
 import { superuserDigest } from "./logins.ts";
 import { ManagedZooKeeper } from "./managed-zookeeper.ts";
 import { fetchJars, pinnedJars, releaseDirOf } from "./pinned-release.ts";
@@ -104,6 +104,18 @@ describe("installation", () => {
     const jars = ["zookeeper.jar", "slf4j-simple.jar", "netty-codec.jar", "netty-resolver.jar"];
     expect(await findJars(scratch(), scratch([...jars, "zookeeper-3.4.13.jar"]))).toBeUndefined();
     expect(await findJars(scratch(), scratch([...jars, "zookeeper-3.10.0.jar"]))).toHaveLength(4);
+  });
+
+  test("the included jars stand in for the distribution's, and a machine that has used them keeps its own copy", async () => {
+    const system = scratch(["zookeeper.jar", "slf4j-simple.jar", "netty-codec.jar", "netty-resolver.jar", "zookeeper-3.8.0.jar"]);
+    const [dir, bundle] = [scratch(), scratch(pinnedJars.map(({ name }) => name))];
+    const jarsIn = (directory: string) => pinnedJars.map(({ name }) => join(directory, name));
+    expect(await findJars(dir, system, bundle)).toHaveLength(4);
+    const { classpath } = await withOwnJars(dir, { java: "java", classpath: await findJars(dir, scratch(), bundle) });
+    expect(classpath).toEqual(jarsIn(releaseDirOf(dir)));
+    expect(statSync(classpath[0]).mode & 0o777).toBe(0o644);
+    expect(await findJars(dir, system, scratch())).toEqual(classpath);
+    expect(await findJars(scratch(["lib/zookeeper-3.9.0/old.jar"]), system, bundle)).toEqual(jarsIn(bundle));
   });
 
   test("a download is stored only if its checksum matches", async () => {

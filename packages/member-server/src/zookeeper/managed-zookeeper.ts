@@ -31,7 +31,7 @@ import {
   serversOf,
   votersOf,
 } from "./ensemble-plan.ts";
-import { findZooKeeper, type ZooKeeperInstallation } from "./find-zookeeper.ts";
+import { findZooKeeper, type ZooKeeperInstallation, withOwnJars } from "./find-zookeeper.ts";
 import { rootAcl, superuserLogins } from "./logins.ts";
 import { ensureCertificates } from "./server-certificates.ts";
 import { ServerFiles, type Settings, timeSuffix } from "./server-files.ts";
@@ -114,7 +114,10 @@ export class ManagedZooKeeper {
     const { layout, config } = this.#options;
     const files = this.#files;
     this.#settings = serverSettings(files, config, keys, this.#flags);
-    if (!this.#installation || !existsSync(this.#installation.java)) this.#installation = await findZooKeeper(layout.dir);
+    if (!this.#installation || !existsSync(this.#installation.java)) {
+      const found = await findZooKeeper(layout.dir);
+      this.#installation = found && (await withOwnJars(layout.dir, found));
+    }
     if (!this.#installation) {
       throw new Error("ZooKeeper or Java is not installed. Run `mesolite init` or `mesolite join` again to install them");
     }
