@@ -58,7 +58,7 @@ it.each([
 ] as const)("an agent whose %s has failed gets only other apps, and explain names the part", (failedPart, app, name) => {
   const c = new FakeCluster([{ ...agents(1)[0], attributes: [failedPartAttributes[failedPart]] }], {
     mesosRole: "apps",
-    features: ["gpu_resources"],
+    enableFeatures: ["gpu_resources"],
   }).start();
   expect(c.http("POST", "/v2/apps", app).status).toBe(201);
   c.http("POST", "/v2/apps", sleepApp("/web"));
