@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createServer, get } from "node:http";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MarathonClient } from "../../packages/client/src/index.ts";
 import { marathonOptions } from "../../packages/cluster/test/start.ts";
 import { startMarathon } from "../../packages/marathon-server/src/index.ts";
@@ -18,16 +18,20 @@ import { need, onMachineWith } from "../support/needs.ts";
 import { startPebble } from "../support/pebble.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 import { testCa, testPem } from "../support/test-certificates.ts";
+import { startForwardProxy } from "../support/forward-proxy.ts";
 
 onMachineWith("pebble");
 
-async function startCluster(validitySeconds: number) {
+async function startCluster(validitySeconds: number, { usesProxy = false } = {}) {
   const scratch = scratchDir("https");
   onTestFinished(scratch.remove); // These hooks run in reverse order.
   const [port, challengePort = 0] = await freePorts(2);
   const pebble = await startPebble(scratch.path, challengePort, validitySeconds);
   onTestFinished(pebble.stop);
-  const flags = ["--http_port", String(port), ...pebble.marathonFlags];
+  if (usesProxy) vi.stubEnv("https_proxy", (await startForwardProxy()).url);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const acmeFlags = pebble.marathonFlags.map((word) => (usesProxy ? word.replace("127.0.0.1", "acme.test") : word));
+  const flags = ["--http_port", String(port), ...acmeFlags];
   const newMarathon = (more: readonly string[] = []) =>
     startMarathon(marathonOptions(join(scratch.path, "marathon"), "127.0.0.1:1", [...flags, ...more]));
   let marathon = await newMarathon();
@@ -127,8 +131,8 @@ test("one order serves all proxies through a restart in mid-order, an outage of 
   expect(await newCertificate("shop.test", own)).not.toBe(serial);
 });
 
-test("a certificate is renewed, and a failed renewal keeps the old one and backs off", async () => {
-  const { pebble, network, client, expose, status, newCertificate, ...cluster } = await startCluster(6);
+test("a certificate is renewed through https_proxy, and a failed renewal keeps the old one and backs off", async () => {
+  const { pebble, network, client, expose, status, newCertificate, ...cluster } = await startCluster(6, { usesProxy: true });
   await expose("shop.test", "acme");
   await newCertificate("shop.test", await newCertificate("shop.test"));
   network.isBlocked = true;
@@ -154,11 +158,11 @@ test("a certificate is renewed, and a failed renewal keeps the old one and backs
 });
 
 test(
-  "lego orders and renews a wildcard once the provider, the domain, the grant and the credentials are right",
+  "lego orders and renews a wildcard through https_proxy once the provider, the domain, the grant and the credentials are right",
   { tags: ["slow"] },
   async (context) => {
     need(context, "lego");
-    const { dir, pebble, network, expose, status, newCertificate, ...cluster } = await startCluster(10);
+    const { dir, pebble, network, expose, status, newCertificate, ...cluster } = await startCluster(10, { usesProxy: true });
     const [hook, acls] = [join(dir, "hook"), join(dir, "acls.json")];
     const script = `[ $TOKEN = correct ] || exit 7; cd ${pebble.zoneDir}; case $1 in present) printf %s "$3" > $2;; *) rm $2;; esac`;
     writeFileSync(hook, `#!/bin/sh\n${script}`, { mode: 0o700 });

@@ -33,7 +33,7 @@ export async function startPebble(dir: string, challengePort: number, validitySe
   );
   await once(tcpDns.listen(dnsPort, "127.0.0.1"), "listening");
   const [identity = "", caFile = "", config = ""] = ["pebble.pem", "pebble-ca.pem", "pebble.json"].map((name) => join(dir, name));
-  writeFileSync(identity, testPem(["127.0.0.1"]));
+  writeFileSync(identity, testPem(["127.0.0.1", "acme.test"]));
   writeFileSync(caFile, testCa.certificate);
   const pebble = {
     listenAddress: `127.0.0.1:${port}`,

@@ -13,17 +13,19 @@ interface Options {
   readonly host?: { readonly ip: string; readonly prefix: readonly string[] };
   /** Serves HTTPS with a certificate of `testCa`. */
   readonly hasTls?: boolean;
+  /** The host name in the URL, instead of the address. */
+  readonly name?: string;
 }
 
 /** Needs micromamba. restic creates the bucket. */
 export async function startS3Server(
   dir: string,
-  { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls }: Options = {},
+  { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls, name: hostName = ip }: Options = {},
 ) {
   mkdirSync(dir, { recursive: true });
   const identities = [{ name: "test", credentials: [{ accessKey, secretKey }], actions: ["Admin", "Read", "Write", "List"] }];
   writeFileSync(join(dir, "s3.json"), JSON.stringify({ identities }));
-  writeFileSync(join(dir, "s3.pem"), testPem([ip]));
+  writeFileSync(join(dir, "s3.pem"), testPem([hostName]));
   const listeners = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
   const ports = await freePorts(listeners.length);
   const args = [
@@ -42,7 +44,7 @@ export async function startS3Server(
     throw error;
   });
   const port = ports[0] ?? 0;
-  const repository = `s3:${hasTls ? "https" : "http"}://${ip}:${port}/backups`;
+  const repository = `s3:${hasTls ? "https" : "http"}://${hostName}:${port}/backups`;
   return {
     port,
     repository,

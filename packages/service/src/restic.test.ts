@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { expect, it } from "vitest";
+import { expect, it, vi, onTestFinished, test } from "vitest";
 import { resticCommand, resticError } from "./restic.ts";
+import { startForwardProxy } from "../../../tests/support/forward-proxy.ts";
+import { freePorts } from "../../../tests/support/scratch.ts";
 
 const at = (location: string, environment = {}) => ({ location, passphrase: "p", environment });
 
@@ -43,4 +45,16 @@ it.each([
   ["Fatal: unable to open config file: Stat: The specified bucket does not exist", "missing"],
 ])("classifies %j", (output, code) => {
   expect(resticError(at("/backups"), output).code).toBe(code);
+});
+
+test("an S3 server that is out of reach is also reported with a proxy", async () => {
+  const [proxy, [port]] = [await startForwardProxy(), await freePorts(1)];
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const environment = { AWS_ACCESS_KEY_ID: "a", AWS_SECRET_ACCESS_KEY: "b" };
+  const open = (host: string) => resticCommand({ location: `s3:${host}:${port}/b`, passphrase: "p", environment });
+  vi.stubEnv("https_proxy", proxy.url);
+  await expect(open("s3.test")).rejects.toThrow(/Cannot reach.*status 503/);
+  await expect(open("127.0.0.1")).rejects.toThrow(/Cannot reach.*ECONNREFUSED/);
+  vi.stubEnv("https_proxy", new URL(proxy.url).origin);
+  await expect(open("s3.test")).rejects.toThrow(/Cannot reach.*status 407/);
 });

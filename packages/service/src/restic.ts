@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { type BackupRepository, oneLine } from "@mesolite/base";
+import { bypassesProxy, endpointOf, environmentProxy, proxyTunnel } from "@mesolite/net/proxies";
 import { parseRepositoryLocation, type RepositoryLocation, repositorySyntax } from "./backup/repository-location.ts";
 
 type ResticErrorCode =
@@ -62,6 +63,8 @@ export async function resticCommand(repository: BackupRepository, options: Comma
   const env = {
     ...matching(process.env, inheritedVariables),
     ...matching(environment, repositoryVariables),
+    // restic understands fewer forms of `no_proxy`.
+    ...(location.kind === "s3" && bypassesProxy(s3Url(repository)) && { NO_PROXY: "*", no_proxy: "*" }),
     RESTIC_REPOSITORY: repository.location,
     RESTIC_PASSWORD: repository.passphrase,
   };
@@ -96,14 +99,33 @@ function matching(variables: Readonly<Record<string, string | undefined>>, names
   );
 }
 
+function s3Url(repository: BackupRepository): URL {
+  const url = repository.location.replace(/^s3:(https?:\/\/)?/, (_, scheme: string = "https://") => scheme);
+  if (!URL.canParse(url)) throw unreachableRepository(repository, "its host name is invalid");
+  return new URL(url);
+}
+
 export async function checkS3(repository: BackupRepository, { host, port }: { host: string; port: number }): Promise<void> {
   // Without both, restic would request the machine's own credentials from the cloud's metadata service.
   if (!repository.environment["AWS_ACCESS_KEY_ID"] || !repository.environment["AWS_SECRET_ACCESS_KEY"])
     throw new ResticError("invalid", "An S3 repository needs backup.s3_access_key and backup.s3_secret_key");
-  if (Object.keys(matching(process.env, /^HTTPS?_PROXY$/i)).length > 0) return;
-  const socket = connect({ host, port });
+  const [url, signal] = [s3Url(repository), AbortSignal.timeout(connectTimeoutSeconds * 1_000)];
+  const variables = bypassesProxy(url)
+    ? {}
+    : matching(process.env, url.protocol === "https:" ? /^HTTPS_PROXY$/i : /^HTTP_PROXY$/i);
+  const proxy = environmentProxy(url, variables);
+  if (!proxy && Object.keys(variables).length > 0) return; // Only restic can use this proxy, for example with SOCKS.
+  if (proxy && url.protocol === "https:")
+    return proxyTunnel(proxy, url, signal).then(
+      (tunnel) => void tunnel.destroy(),
+      ({ message, proxyStatus }: Error & { readonly proxyStatus?: number }) => {
+        // A proxy may allow only the bucket's own host name.
+        if (proxyStatus !== 403) throw unreachableRepository(repository, message);
+      },
+    );
+  const socket = connect(proxy ? endpointOf(proxy) : { host, port });
   try {
-    await once(socket, "connect", { signal: AbortSignal.timeout(connectTimeoutSeconds * 1_000) });
+    await once(socket, "connect", { signal });
   } catch (error) {
     const { name, message, code } = error as NodeJS.ErrnoException;
     throw unreachableRepository(repository, name === "AbortError" ? "the connection timed out" : message || String(code));

@@ -33,6 +33,7 @@ import { announce, readyLine } from "./announce.ts";
 import { asCommandError } from "./as-command-error.ts";
 import { droppedFlagsText, machineFlags } from "./machine-flags.ts";
 import { runMember } from "./run-member.ts";
+import { loadProxyFile } from "./load-proxy-file.ts";
 
 export interface SetupOptions extends AdoptOptions {
   readonly foreground?: true;
@@ -83,12 +84,14 @@ export async function member({ dir }: Pick<SetupOptions, "dir">): Promise<void> 
   const config = await readMachineConfig(layout);
   if (!config) throw new CommandError(`${layout.dir} is not set up. Run "mesolite init" or "mesolite join", or set --dir`);
   await requireNoPendingAdoption(layout);
+  loadProxyFile(report);
   await runMember(layout, async () => writeOut(readyLine(config, await waitUntilServing({ layout, config, report }))));
 }
 
 async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise<void> {
   const { name, ip, publicAddress, daemonFlags } = options;
   checkAdoptOptions(options);
+  loadProxyFile(report);
   // Tasks that run as other users must be able to reach their sandboxes. Files with secrets have their own modes.
   process.umask(0o022);
   const layout = layoutOf(machineDirOf(options.dir));

@@ -142,7 +142,7 @@ export class AcmeConnection {
 
   async #send(method: string, url: string, body?: string): Promise<AcmeResponse> {
     const headers = { "User-Agent": "mesolite", ...(body !== undefined && { "Content-Type": "application/jose+json" }) };
-    const proxy = environmentProxy(new URL(url));
+    const proxy = url.startsWith("https:") && environmentProxy(new URL(url));
     const route = proxy
       ? await throughProxy(proxy, new URL(url), AbortSignal.timeout(requestTimeoutMs), this.#trusted)
       : { agent: false };

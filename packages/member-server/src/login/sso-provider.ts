@@ -7,11 +7,11 @@ import type { SessionRequest } from "@mesolite/api";
 import { errorMessage, oneLine } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { SsoIdentity } from "@mesolite/membership";
-import { environmentProxy } from "@mesolite/net/proxies";
 import * as oidc from "openid-client";
-import { Agent, fetch, ProxyAgent } from "undici";
+import { fetch } from "undici";
 import { ClusterError } from "../cluster-error.ts";
 import type { loginFlags } from "../settings/login-flags.ts";
+import { outboundDispatcher } from "../machine/outbound-dispatcher.ts";
 
 export type LoginSetting = (name: (typeof loginFlags)[number]["name"]) => string | undefined;
 
@@ -95,10 +95,7 @@ async function withProvider<T>(
   const [issuer, secret, ca] = [setting("issuer"), setting("client_secret"), setting("issuer_ca")];
   if (issuer === undefined) throw new ClusterError("notFound", "This cluster has no single sign-on. Log in with a password");
   if (isAtLimit(client)) throw new ClusterError("tooManyRequests", "Too many logins are in progress. Retry later");
-  const [proxy, tls] = [environmentProxy(new URL(issuer)), ca === undefined ? {} : { ca }];
-  const dispatcher = proxy
-    ? new ProxyAgent({ maxResponseSize, uri: proxy.href, requestTls: tls })
-    : new Agent({ maxResponseSize, connect: tls });
+  const dispatcher = outboundDispatcher(maxResponseSize, ca);
   const authenticate: oidc.ClientAuth = (server, ...rest) => {
     const isBasic = server.token_endpoint_auth_methods_supported?.includes("client_secret_basic") ?? true;
     return (secret === undefined ? oidc.None() : isBasic ? oidc.ClientSecretBasic(secret) : oidc.ClientSecretPost(secret))(

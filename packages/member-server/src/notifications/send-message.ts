@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { request as httpRequest, type RequestOptions } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { type BlockList, connect, type LookupFunction } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage, isLoopback, oneLine } from "@mesolite/base";
 import { type ChannelRecord, type Message, messageLines, messageSubject, slackText } from "@mesolite/membership";
 import { environmentProxy, proxyCredentials, throughProxy } from "@mesolite/net/proxies";
@@ -11,6 +12,7 @@ import { InternalAddressError, resolveDestination } from "./destination.ts";
 
 export const secretPrefix = "whsec_";
 const timeoutMs = 10_000;
+const lookupTimeoutMs = 3_000;
 
 interface Connection {
   readonly lookup: LookupFunction;
@@ -45,19 +47,27 @@ async function directConnection(url: URL, blocked: BlockList | undefined, signal
   return { lookup: (_host, _options, done) => process.nextTick(done, null, addresses), autoSelectFamily: true, signal };
 }
 
-/** A proxy looks a name up again, and could get an internal address. Only a certificate for that name then rules out an internal service. */
+/**
+ * A proxy looks a name up again, and could get an internal address, so it gets the checked address of a team's channel. HTTPS on
+ * port 443 is the exception: that port of a machine is the public load balancer, and the server must have a certificate for the name.
+ */
 async function routeTo(url: URL, blocked: BlockList | undefined, signal: AbortSignal): Promise<RequestOptions> {
   const proxy = environmentProxy(url);
   if (!proxy) return { ...(await directConnection(url, blocked, signal)), agent: false };
-  if (url.protocol === "https:") {
-    // A machine behind a proxy often cannot resolve outside names.
-    const failure: unknown = blocked && (await resolveDestination(hostOfUrl(url), blocked).catch((error: unknown) => error));
+  if (url.protocol === "https:" && url.port === "") {
+    // A machine behind a proxy often cannot resolve outside names, and may get no response at all.
+    const failure: unknown =
+      blocked &&
+      (await Promise.race([resolveDestination(hostOfUrl(url), blocked), sleep(lookupTimeoutMs, undefined, { ref: false })]).catch(
+        (error: unknown) => error,
+      ));
     if (failure instanceof InternalAddressError) throw failure;
     return throughProxy(proxy, url, signal);
   }
   const target = new URL(url.origin + url.pathname + url.search);
   const [checked] = blocked ? await resolveDestination(hostOfUrl(url), blocked) : [];
   if (checked) target.hostname = checked.family === 6 ? `[${checked.address}]` : checked.address;
+  if (url.protocol === "https:") return throughProxy(proxy, url, signal, undefined, target);
   // Many proxies allow tunnels only to port 443.
   const headers = { host: url.host, ...proxyCredentials(proxy) };
   return { protocol: proxy.protocol, hostname: hostOfUrl(proxy), port: proxy.port, path: target.href, headers, agent: false };

@@ -7,7 +7,7 @@ import { requestTunnel } from "./request-tunnel.ts";
 
 export * from "./proxy-settings.ts";
 
-/** Returns a connection to the host and port of `url`. */
+/** Returns a connection to the host and port of `url`. If the proxy rejects the request, the error has `proxyStatus`. */
 export async function proxyTunnel(proxy: URL, url: URL, signal: AbortSignal): Promise<Socket> {
   const to = endpointOf(proxy);
   const socket = proxy.protocol === "https:" ? connectTls({ ...to, secureContext: trustedCertificates() }) : connect(to);
@@ -19,24 +19,29 @@ export async function proxyTunnel(proxy: URL, url: URL, signal: AbortSignal): Pr
       });
     },
   );
-  if (status !== 200) throw new Error(`the proxy ${proxy.host} responded with status ${status} instead of 200`);
+  if (status !== 200)
+    throw Object.assign(new Error(`the proxy ${proxy.host} responded with status ${status} instead of 200`), {
+      proxyStatus: status,
+    });
   return socket;
 }
 
-/** Opens a tunnel, and returns the options that send one request through it. The request must have no `agent`. */
+/**
+ * Opens a tunnel, and returns the options that send one HTTPS request through it. The request must have no `agent`.
+ * @param target where the proxy connects to. The certificate must still be valid for `url`
+ */
 export async function throughProxy(
   proxy: URL,
   url: URL,
   signal: AbortSignal,
   secureContext?: SecureContext,
+  target: URL = url,
 ): Promise<RequestOptions> {
-  const socket = await proxyTunnel(proxy, url, signal);
-  return url.protocol === "https:"
-    ? { defaultPort: 443, createConnection: () => connectTls({ ...endpointOf(url), socket, secureContext }) }
-    : { defaultPort: 80, createConnection: () => socket };
+  const socket = await proxyTunnel(proxy, target, signal);
+  return { defaultPort: 443, createConnection: () => connectTls({ ...endpointOf(url), socket, secureContext }) };
 }
 
-function endpointOf({ hostname, port, protocol }: URL): { host: string; port: number; servername: string } {
+export function endpointOf({ hostname, port, protocol }: URL): { host: string; port: number; servername: string } {
   const host = hostname.replace(/^\[|\]$/g, "");
   return { host, port: Number(port || (protocol === "https:" ? 443 : 80)), servername: isIP(host) === 0 ? host : "" };
 }

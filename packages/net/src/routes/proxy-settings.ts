@@ -28,13 +28,18 @@ export function proxyOf(url: URL, proxies: FetchProxies): URL | undefined {
   return proxy === undefined || isExcepted(url, proxies.except) ? undefined : new URL(proxy);
 }
 
-/** Returns the proxy that this process's environment sets for `url`. A proxy cannot reach this machine's loopback addresses. */
-export function environmentProxy(url: URL): URL | undefined {
-  if (isExcepted(url, "localhost 127.0.0.0/8 ::1")) return undefined;
+/** Returns the proxy that this process's environment sets for `url`. */
+export function environmentProxy(url: URL, variables: Variables = process.env): URL | undefined {
+  if (bypassesProxy(url, variables)) return undefined;
   return proxyOf(
     url,
-    fetchProxies(process.env, () => {}),
+    fetchProxies(variables, () => {}),
   );
+}
+
+/** A proxy cannot reach this machine's loopback addresses. */
+export function bypassesProxy(url: URL, variables: Variables = process.env): boolean {
+  return isExcepted(url, `localhost 127.0.0.0/8 ::1 ${either(variables, "no_proxy") ?? ""}`);
 }
 
 /**
