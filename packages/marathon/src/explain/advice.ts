@@ -48,6 +48,8 @@ function chooseAdvice({ needs, causes, agents }: Findings, capacity: ClusterCapa
 }
 
 function adviceForAgent({ host, patch, changes, total }: UnmatchedAgent): AdviceData[] {
+  const repairs = changes.filter((change) => "failedPart" in change);
+  if (repairs.length > 0) return [{ kind: "free", code: "changeAgent", host, changes: repairs }];
   const changeApp: AdviceData[] = [];
   if (patch?.instances !== undefined)
     changeApp.push({ kind: "change", code: "scaleDown", patch, host, instances: patch.instances });
