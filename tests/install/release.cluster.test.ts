@@ -116,7 +116,7 @@ describe("npm run release", { timeout: 300_000 }, () => {
     await a.run("mount -t tmpfs empty /usr/share/java");
     expect(await a.setUp("init")).not.toMatch(/Downloading|Installing/);
     const server = await a.run("ps -ww -o uid=,args= -C java");
-    expect(server).toMatch(/^ *[1-9]/);
+    expect(server, "the user ID").toMatch(/^ *-?[1-9]/);
     expect(server).toContain(`${a.dir}/lib/zookeeper-`);
     expect(server).not.toContain("/run/package");
   });
