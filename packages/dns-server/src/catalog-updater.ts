@@ -6,6 +6,7 @@ import type { MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import { CacheFile, type FollowedService, followServices, type ServiceFollower, TimeSlices } from "@mesolite/service/discovery";
+import { bareHost } from "@mesolite/net";
 import { clusterLines, parseClusterLines } from "./cluster/cluster-cache.ts";
 import type { ClusterState } from "./cluster/cluster-table.ts";
 import { HostLookups } from "./cluster/host-lookups.ts";
@@ -89,7 +90,7 @@ export class CatalogUpdater {
       for (const [name, addresses] of cached.hosts) cluster.hosts.set(name, addresses);
       await this.#replaceCluster(cached);
     }
-    const configuredHosts = settings.masters.urls.map((url) => new URL(url).hostname.replace(/^\[|\]$/g, ""));
+    const configuredHosts = settings.masters.urls.map((url) => bareHost(new URL(url).hostname));
     if (configuredHosts.length > 0) cluster.masters = { ...cluster.masters, hosts: configuredHosts };
     void this.#hosts.refresh();
     this.master = new MasterFollower(

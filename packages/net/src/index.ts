@@ -39,6 +39,7 @@ export * from "./http/write-chunks.ts";
 export * from "./libprocess/libprocess-node.ts";
 export * from "./libprocess/node-options.ts";
 export * from "./listen-fault.ts";
+export { bareHost, hostAndPortOf } from "./host-and-port.ts";
 export { dialOutward, dialWithGateways } from "./routes/client-routes.ts";
 export type { CallOutcome, ContentKind } from "./scheduler/api-connection.ts";
 export * from "./scheduler/find-leader.ts";

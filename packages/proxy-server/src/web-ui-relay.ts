@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream";
 import { basicAuthorization, type Credential } from "@mesolite/http-api";
-import { fetchText } from "@mesolite/net";
+import { fetchText, hostAndPortOf } from "@mesolite/net";
 
 const connectTimeoutMs = 2_000;
 const keepAliveMs = 10_000;
@@ -22,12 +22,8 @@ export class WebUiRelay {
 
   async accept(client: Socket, address: string): Promise<void> {
     for (const url of this.#urls().toSorted((a, b) => Number(b === this.#lastWorking) - Number(a === this.#lastWorking))) {
-      const { hostname, port } = new URL(url);
       const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs };
-      const marathon = connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443), ...options }).on(
-        "error",
-        () => {},
-      );
+      const marathon = connect({ ...hostAndPortOf(new URL(url)), ...options }).on("error", () => {});
       try {
         await once(marathon, "connect", { signal: AbortSignal.timeout(connectTimeoutMs) });
         // If this fails, as with an earlier Marathon, the requests count as this machine's.

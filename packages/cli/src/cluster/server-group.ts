@@ -6,7 +6,7 @@ import { setMaxListeners } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientError, ServerLocator } from "@mesolite/client";
-import { displayUrl, isTlsProblem, openUrl } from "@mesolite/net";
+import { displayUrl, hostAndPortOf, isTlsProblem, openUrl } from "@mesolite/net";
 import { writeErr } from "../terminal/print.ts";
 import { splitLogin, withLogin } from "./credentials.ts";
 
@@ -187,8 +187,7 @@ async function head(url: string, finished: AbortSignal): Promise<Head> {
 
 /** Whether the server accepts a TCP connection. */
 export function isListening(url: string, signal: AbortSignal, timeoutMs = 2 * staggerMs): Promise<boolean> {
-  const { hostname, port, protocol } = new URL(url);
-  const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
+  const to = hostAndPortOf(new URL(url));
   return new Promise((resolve) => {
     const socket = connect({ ...to, signal, timeout: timeoutMs });
     const finish = (isConnected: boolean): void => {

@@ -6,7 +6,7 @@ import { get } from "node:https";
 import { isIP } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { errorMessage } from "@mesolite/base/error-message";
-import { clusterTls, dialOutward, fetchText, isTlsProblem, readResponseText } from "@mesolite/net";
+import { clusterTls, dialOutward, fetchText, hostAndPortOf, isTlsProblem, readResponseText } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr } from "../terminal/print.ts";
@@ -98,9 +98,8 @@ async function findCa(url: string, hash: string | undefined): Promise<string> {
 
 /** Returns the CA from the cluster API, or else the self-signed root of the server's chain. The result is not yet trustworthy. */
 async function downloadCa(url: string, query = ""): Promise<string> {
-  const [{ hostname, port }, signal] = [new URL(url), AbortSignal.timeout(timeoutMs)];
-  const host = hostname.replace(/^\[|\]$/g, "");
-  const socket = await dialOutward({ host, port: Number(port || 443) }, signal).catch((error: unknown) => {
+  const [{ host, port }, signal] = [hostAndPortOf(new URL(url)), AbortSignal.timeout(timeoutMs)];
+  const socket = await dialOutward({ host, port }, signal).catch((error: unknown) => {
     throw noResponse(url, error);
   });
   const createConnection = (): TLSSocket => connect({ socket, servername: isIP(host) ? "" : host, rejectUnauthorized: false });

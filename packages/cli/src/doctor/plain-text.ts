@@ -1,13 +1,13 @@
 import { get } from "node:http";
-import { connectTo, fetchText } from "@mesolite/net";
+import { connectTo, fetchText, hostAndPortOf } from "@mesolite/net";
 import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
 /** Whether a daemon that was reached over TLS also accepts plain text on the same port. No credentials are sent. */
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
-  const { protocol, hostname, port } = new URL(url);
+  const { protocol, hostname } = new URL(url);
   if (protocol !== "https:") return [];
-  const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443), isSecure: false, timeoutMs: agentTimeoutMs };
+  const to = { ...hostAndPortOf(new URL(url)), isSecure: false, timeoutMs: agentTimeoutMs };
   // Unlike an ordinary plain request, this one must take the same route as the TLS connection.
   const status = await new Promise((resolve) =>
     connectTo(to, (_, socket) => {

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import { clusterUrl, displayUrl, type LeaderWatch, masterLocator, readMasterInfo } from "@mesolite/net";
+import { bareHost, clusterUrl, displayUrl, type LeaderWatch, masterLocator, readMasterInfo } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 import { loginFromEnvironment, splitLogin, withLogin } from "../cluster/credentials.ts";
 import { watchMasters } from "../cluster/watch-masters.ts";
@@ -34,7 +34,7 @@ export async function leadingMaster(master: string, options: MasterLookupOptions
   if (!locator.ok) throw new CommandError(`${options.program}: ${locator.error}`);
   const { hostname, port } = new URL(locator.value.current() ?? "");
   try {
-    const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ""), { order: "ipv4first" });
+    const { address, family } = await lookup(bareHost(hostname), { order: "ipv4first" });
     return `${family === 6 ? `[${address}]` : address}:${port === "" ? "80" : port}`;
   } catch {
     throw new CommandError(`${options.program}: cannot resolve the host name ${hostname} in "${text}"`);

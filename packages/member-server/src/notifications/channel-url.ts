@@ -1,5 +1,6 @@
 /** Parses the URLs of channels. An error never quotes the URL, which is a credential. */
 import type { Channel, ChannelRequest } from "@mesolite/api";
+import { bareHost } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 
 export interface MailRoute {
@@ -53,7 +54,7 @@ export function loginOfUrl({ username, password }: URL): { readonly user: string
 }
 
 export function hostOfUrl({ hostname }: URL): string {
-  return hostname.replace(/^\[|\]$/g, "");
+  return bareHost(hostname);
 }
 
 function invalid(message: string): ClusterError {

@@ -5,6 +5,7 @@ import type { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
 import { RecordDecoder } from "@mesolite/wire";
+import { hostAndPortOf } from "../host-and-port.ts";
 import { authorizationOf } from "../http/open-url.ts";
 import { connectTo } from "../tls/connect-to.ts";
 import { errorOf, responseTo, type SessionProblem } from "./remote-session.ts";
@@ -49,9 +50,8 @@ export class RemoteContainer {
   /** @param origin the agent's URL, optionally with credentials */
   constructor(origin: string, containerId: string) {
     this.#url = new URL(`${origin}/container-access/${encodeURIComponent(containerId)}/`);
-    const { hostname, port, protocol } = this.#url;
-    const isSecure = protocol === "https:";
-    const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (isSecure ? 443 : 80)), isSecure };
+    const isSecure = this.#url.protocol === "https:";
+    const to = { ...hostAndPortOf(this.#url), isSecure };
     Object.assign(this.#pool, {
       createConnection: (_: unknown, done: Parameters<typeof connectTo>[1]) =>
         void connectTo({ ...to, timeoutMs: connectTimeoutMs }, done),

@@ -1,5 +1,6 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Readable } from "node:stream";
+import { bareHost } from "../host-and-port.ts";
 import type { Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
 import type { ReusedConnection } from "./reused-connection.ts";
@@ -118,7 +119,7 @@ async function send(
   const isForMasters = hasClusterPassword(headers?.["Authorization"] ?? authorization.Authorization);
   const options = {
     method,
-    hostname: url.hostname.replace(/^\[|\]$/g, ""),
+    hostname: bareHost(url.hostname),
     port: url.port,
     path: `${url.pathname}${url.search}`,
     headers: { Accept: "application/json", ...type, ...authorization, ...headers },

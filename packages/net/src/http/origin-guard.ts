@@ -1,4 +1,5 @@
 import type { IncomingMessage } from "node:http";
+import { bareHost } from "../host-and-port.ts";
 import { type HttpResponse, textResponse } from "./http-response.ts";
 
 export interface OriginGuardOptions {
@@ -51,7 +52,7 @@ function isEncrypted({ socket }: Partial<IncomingMessage>): boolean {
 /** Splits an authority into its host, without IPv6 brackets, and its port. */
 function split(authority: string): { readonly host: string; readonly port: number } {
   const [, host = "", port = ""] = /^(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(authority.toLowerCase()) ?? [];
-  return { host: host.replace(/^\[|\]$/g, ""), port: Number(port === "" ? 80 : port) };
+  return { host: bareHost(host), port: Number(port === "" ? 80 : port) };
 }
 
 /** Checks for the web UI's CSRF header, which cross-origin pages cannot set without CORS permission. */

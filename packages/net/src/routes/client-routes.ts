@@ -1,6 +1,7 @@
 /** The ways in which a user's computer reaches a daemon. TLS and authentication remain between that computer and the daemon. */
 import { once } from "node:events";
 import type { Socket } from "node:net";
+import { hostAndPortOf } from "../host-and-port.ts";
 import { connectTo, plainSocket } from "../tls/connect-to.ts";
 import type { Tls } from "../tls/tls.ts";
 import type { Dial } from "../tls/tls-settings.ts";
@@ -44,10 +45,7 @@ export const dialOutward: Dial = (to, signal) =>
 
 /** @param tls verifies the gateways */
 export function dialWithGateways({ urls, authorization, isOutside }: Gateways, tls: Tls): Dial {
-  const gateways = urls.map((url) => {
-    const { hostname, port } = new URL(url);
-    return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443) };
-  });
+  const gateways = urls.map((url) => hostAndPortOf(new URL(url)));
   const tunnels = gateways.map((gateway): Dial => async (to, signal) => {
     const socket = await new Promise<Socket>((resolve, reject) => {
       const destination = { ...gateway, isSecure: true, timeoutMs: handshakeTimeoutMs, rejectsAgentMachines: true };

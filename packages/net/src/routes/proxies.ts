@@ -2,6 +2,7 @@
 import type { RequestOptions } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import { connect as connectTls, type SecureContext } from "node:tls";
+import { bareHost } from "../host-and-port.ts";
 import { trustedCertificates } from "../tls/trusted-certificates.ts";
 import { requestTunnel } from "./request-tunnel.ts";
 
@@ -42,7 +43,7 @@ export async function throughProxy(
 }
 
 export function endpointOf({ hostname, port, protocol }: URL): { host: string; port: number; servername: string } {
-  const host = hostname.replace(/^\[|\]$/g, "");
+  const host = bareHost(hostname);
   return { host, port: Number(port || (protocol === "https:" ? 443 : 80)), servername: isIP(host) === 0 ? host : "" };
 }
 

@@ -1,6 +1,7 @@
 /** Adapters that make HTTP clients use `connectTo`. */
 import type { RequestOptions } from "node:http";
 import type { buildConnector } from "undici";
+import { hostAndPortOf } from "../host-and-port.ts";
 import { connectTo, type Destination } from "./connect-to.ts";
 import type { Tls } from "./tls.ts";
 
@@ -46,8 +47,4 @@ export function undiciConnection(
     const to = { host: hostname, port: Number(port || (isSecure ? 443 : 80)), isSecure, timeoutMs, ...options };
     connectTo(to, (error, socket) => (socket ? done(null, socket) : done(error as Error, null)), tls);
   };
-}
-
-function hostAndPortOf({ hostname, port }: URL): { readonly host: string; readonly port: number } {
-  return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443) };
 }

@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 import { addAbortSignal, Duplex, type Readable, type Writable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { errorMessage, oneLine, type TransferRequest } from "@mesolite/base";
-import { allowEndlessBody, clusterUrl, connectTo, type HttpRequest } from "@mesolite/net";
+import { allowEndlessBody, clusterUrl, connectTo, hostAndPortOf, type HttpRequest } from "@mesolite/net";
 import { releaseBuffers } from "../release-buffers.ts";
 import { TransferError } from "../transfer-context.ts";
 
@@ -65,9 +65,9 @@ export async function openTunnel(
   }
 }
 
-function connect({ hostname, port, protocol }: URL, signal: AbortSignal): Promise<Socket> {
-  const isSecure = protocol === "https:";
-  const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (isSecure ? 443 : 80)), isSecure };
+function connect(url: URL, signal: AbortSignal): Promise<Socket> {
+  const isSecure = url.protocol === "https:";
+  const to = { ...hostAndPortOf(url), isSecure };
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const cancel = connectTo({ ...to, timeoutMs: handshakeTimeoutMs / 2 }, (error, socket) => {
