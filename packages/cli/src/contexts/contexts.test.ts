@@ -87,6 +87,7 @@ async function mockCluster(signer: KeyPair = ca) {
   const mock = {
     url: "",
     members: [] as string[],
+    publicMarathon: undefined as string[] | undefined,
     passwords: [] as string[],
     stop: () => void server.close().closeAllConnections(),
   };
@@ -94,7 +95,14 @@ async function mockCluster(signer: KeyPair = ca) {
     if (authorization !== undefined) mock.passwords.push(authorization);
     if (url === "/v2/cluster/ca") return void response.end(ca.certificate);
     if (authorization !== password) return void response.writeHead(401).end();
-    const addresses = { clusterId: "id", name: "prod", cluster: [], marathon: mock.members, master: ["https://127.0.0.1:2"] };
+    const addresses = {
+      clusterId: "id",
+      name: "prod",
+      cluster: [],
+      marathon: mock.members,
+      publicMarathon: mock.publicMarathon,
+      master: ["https://127.0.0.1:2"],
+    };
     if (url === "/v2/cluster/addresses?machines=true") {
       const body = JSON.stringify({ ...addresses, machines: [{ name: "w1", ip: "10.0.0.2" }] });
       return void setTimeout(() => response.end(body), 20); // After the response to the command's own request.
@@ -305,3 +313,17 @@ test.each(["a login", "a machine"])("a command knows the names of the machines w
   else machine("machine", context);
   expect(await run("name", "10.0.0.2")).toBe("w1");
 });
+
+test.each(["outside", "inside"])(
+  "after a login from %s, a command starts at the public address that responded last",
+  async (place) => {
+    const [first, second] = [await mockCluster(), await mockCluster()];
+    const members = [place === "inside" ? first.url : "https://127.0.0.1:1"];
+    for (const mock of [first, second]) Object.assign(mock, { members, publicMarathon: [second.url] });
+    await logIn("s3cret", first.url, "--ca-hash", hash);
+    expect(await run("addresses")).toContain(`${new URL(first.url).host} `);
+    first.stop();
+    expect(await run("apps")).toContain(second.url);
+    expect(await run("addresses")).toContain(`${new URL(second.url).host} `);
+  },
+);

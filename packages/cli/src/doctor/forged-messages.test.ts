@@ -1,3 +1,4 @@
+import { clusterTls, dialOutward, hostAndPortOf, Tls, useClusterTls } from "@mesolite/net";
 import { expect, onTestFinished, test } from "vitest";
 import { openLibprocessNode } from "../../../net/src/libprocess/libprocess-node.ts";
 import { openLab, tlsOf } from "../../../net/test/lab.ts";
@@ -19,4 +20,10 @@ test.each([
   onTestFinished(() => node.close(100));
   const risks = await checkForgedMessages(`https://ann:secret@${node.address}`);
   expect(risks.map(({ remedy }) => remedy)).toEqual(remedies);
+
+  // As behind NAT, only the context's route leads to the agent.
+  const agent = hostAndPortOf(new URL(`https://${node.address}`));
+  useClusterTls(new Tls({ ...clusterTls().settings, dial: (_, signal) => dialOutward(agent, signal) }));
+  onTestFinished(() => useClusterTls(undefined));
+  expect(await checkForgedMessages("https://127.0.0.1:1")).toEqual(risks);
 });
