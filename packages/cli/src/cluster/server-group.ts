@@ -3,12 +3,12 @@
  * concurrently, so a machine that drops packets costs a fraction of a second, and a write is sent only to a server that works.
  */
 import { setMaxListeners } from "node:events";
-import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientError, ServerLocator } from "@mesolite/client";
-import { displayUrl, hostAndPortOf, isTlsProblem, openUrl } from "@mesolite/net";
+import { displayUrl, isTlsProblem, openUrl, type Tls } from "@mesolite/net";
 import { writeErr } from "../terminal/print.ts";
 import { splitLogin, withLogin } from "./credentials.ts";
+import { routedSocket } from "./routed-socket.ts";
 
 export type ServerKind = "marathon" | "master" | "cluster";
 
@@ -186,17 +186,8 @@ async function head(url: string, finished: AbortSignal): Promise<Head> {
 }
 
 /** Whether the server accepts a TCP connection. */
-export function isListening(url: string, signal: AbortSignal, timeoutMs = 2 * staggerMs): Promise<boolean> {
-  const to = hostAndPortOf(new URL(url));
-  return new Promise((resolve) => {
-    const socket = connect({ ...to, signal, timeout: timeoutMs });
-    const finish = (isConnected: boolean): void => {
-      socket.destroy();
-      resolve(isConnected);
-    };
-    socket.once("connect", () => finish(true)).once("timeout", () => finish(false));
-    socket.on("error", () => finish(false));
-  });
+export async function isListening(url: string, signal: AbortSignal, timeoutMs = 2 * staggerMs, tls?: Tls): Promise<boolean> {
+  return (await routedSocket(url, timeoutMs, signal, tls))?.destroy() !== undefined;
 }
 
 const groups = new Map<string, ServerGroup>();

@@ -165,7 +165,7 @@ function parseUrls(text: string, subject: string, model = "https://"): readonly 
 function firstListening(urls: readonly string[]): Promise<string | undefined> {
   const finished = new AbortController();
   const probes = urls.map(async (url) => {
-    if (await isListening(url, finished.signal, reachTimeoutMs)) return url;
+    if (await isListening(url, finished.signal, reachTimeoutMs, url.startsWith("https:") ? userTls({}) : undefined)) return url;
     throw new Error(`no response from ${url}`);
   });
   return Promise.any(probes)

@@ -68,7 +68,11 @@ function withAddresses(
 /** Moves `server` to the front of its list. A leader that the master redirected to is added if there is no cluster API to ask. */
 function preferring(stored: Context, server: string, { clusterId }: Context): Context {
   const first = (urls: readonly string[]): readonly string[] => [server, ...urls.filter((url) => url !== server)];
-  if (stored.marathon.includes(server)) return { ...stored, marathon: first(stored.marathon) };
+  if (server === stored.loginUrl) return { ...stored, preferredUrl: undefined };
+  // From outside, a private address responds through a tunnel, which does not show whether the login URL works.
+  const preferredUrl = stored.loginUrl === undefined ? undefined : stored.preferredUrl;
+  if (stored.marathon.includes(server)) return { ...stored, marathon: first(stored.marathon), preferredUrl };
+  if (stored.publicMarathon?.includes(server)) return { ...stored, preferredUrl: server };
   if (stored.cluster?.includes(server)) return { ...stored, cluster: first(stored.cluster) };
   const isMaster = clusterId === undefined || stored.master.includes(server);
   return isMaster ? { ...stored, master: first(stored.master).slice(0, maxMasters) } : stored;

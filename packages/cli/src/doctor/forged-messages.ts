@@ -1,5 +1,7 @@
 import { request } from "node:https";
+import { connect } from "node:tls";
 import { agentTimeoutMs } from "../cluster/query-agents.ts";
+import { routedSocket } from "../cluster/routed-socket.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
 const risk: Risk = { risk: "run commands as root by posing as the master", remedy: "LIBPROCESS_SSL_VERIFY_SENDERS=true" };
@@ -8,14 +10,14 @@ const risk: Risk = { risk: "run commands as root by posing as the master", remed
  * Checks whether an agent that uses TLS accepts messages in a master's name from any client. The test message has a name that no
  * agent handles. Neither credentials nor a client certificate are sent, so the agent's certificate does not have to be verified.
  */
-export function checkForgedMessages(url: string): Promise<readonly Risk[]> {
+export async function checkForgedMessages(url: string): Promise<readonly Risk[]> {
   const { protocol, host } = new URL(url);
-  if (protocol !== "https:") return Promise.resolve([]);
+  const socket = protocol === "https:" && (await routedSocket(url, agentTimeoutMs));
+  if (!socket) return [];
   const options = {
     method: "POST",
     headers: { "Libprocess-From": "master@0.0.0.0:5050", "Content-Length": "0" },
-    agent: false,
-    rejectUnauthorized: false,
+    createConnection: () => connect({ socket, rejectUnauthorized: false }),
     signal: AbortSignal.timeout(agentTimeoutMs),
   };
   return new Promise((resolve) => {

@@ -1,22 +1,17 @@
 import { get } from "node:http";
-import { connectTo, fetchText, hostAndPortOf } from "@mesolite/net";
+import { fetchText } from "@mesolite/net";
 import { agentTimeoutMs } from "../cluster/query-agents.ts";
+import { routedSocket } from "../cluster/routed-socket.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
 /** Whether a daemon that was reached over TLS also accepts plain text on the same port. No credentials are sent. */
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
-  const { protocol, hostname } = new URL(url);
-  if (protocol !== "https:") return [];
-  const to = { ...hostAndPortOf(new URL(url)), isSecure: false, timeoutMs: agentTimeoutMs };
-  // Unlike an ordinary plain request, this one must take the same route as the TLS connection.
+  const { protocol, host } = new URL(url);
+  const socket = protocol === "https:" && (await routedSocket(url, agentTimeoutMs));
+  if (!socket) return [];
+  const options = { createConnection: () => socket, signal: AbortSignal.timeout(agentTimeoutMs) };
   const status = await new Promise((resolve) =>
-    connectTo(to, (_, socket) => {
-      if (!socket) return resolve(400);
-      const options = { createConnection: () => socket, signal: AbortSignal.timeout(agentTimeoutMs) };
-      get(`http://${hostname}:${to.port}/health`, options, (response) => resolve(response.destroy().statusCode)).on("error", () =>
-        resolve(400),
-      );
-    }),
+    get(`http://${host}/health`, options, (response) => resolve(response.destroy().statusCode)).on("error", () => resolve(400)),
   );
   if (status === 400) return [];
   return [{ risk: "use its TLS port in plain text, which exposes passwords", remedy: "LIBPROCESS_SSL_SUPPORT_DOWNGRADE=false" }];

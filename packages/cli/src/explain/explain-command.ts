@@ -1,5 +1,7 @@
+import { hasMachineNames, withPublicAddresses } from "@mesolite/client";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
@@ -44,7 +46,7 @@ async function explain(name: string, { json, exitCode, ...addresses }: Options):
   if (exitCode && found.kind === "app" && hasProblem(found.explanation)) process.exitCode = problemExitStatus;
   if (exitCode && found.kind === "group" && (await import("./explain-group.ts")).groupHasProblem(found.explanation))
     process.exitCode = problemExitStatus;
-  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : await textOf(found));
+  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : await textOf(found, addresses));
 }
 
 async function testConnection(from: string, to: string, { json, exitCode, marathon }: Options): Promise<void> {
@@ -53,7 +55,11 @@ async function testConnection(from: string, to: string, { json, exitCode, marath
   await print(json === true ? `${JSON.stringify(explanation, null, 2)}\n` : connectionReport(explanation));
 }
 
-async function textOf(found: Awaited<ReturnType<typeof findExplanation>>): Promise<string> {
+async function textOf(found: Awaited<ReturnType<typeof findExplanation>>, { marathon }: Addresses): Promise<string> {
   if (found.kind === "group") return (await import("./explain-group.ts")).groupReport(found.explanation, Date.now());
-  return found.kind === "app" ? appReport(found.explanation, Date.now()) : frameworksReport(found.explanation);
+  if (found.kind === "frameworks") return frameworksReport(found.explanation);
+  const { explanation } = found;
+  const service =
+    explanation.addresses && hasMachineNames() && (await bestEffort(marathonAt(marathon).services.get(explanation.appId)));
+  return appReport(service ? { ...explanation, addresses: withPublicAddresses(service).addresses } : explanation, Date.now());
 }

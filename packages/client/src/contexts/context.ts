@@ -14,6 +14,8 @@ export interface Context {
   readonly publicMarathon?: readonly string[] | undefined;
   /** The URL given to `login`, if the cluster's own addresses were unreachable, as behind NAT or a load balancer. */
   readonly loginUrl?: string | undefined;
+  /** The entry of `publicMarathon` that responded to the last command, if any. */
+  readonly preferredUrl?: string | undefined;
   /** The public address of the web UI, if the login used it. The next login uses it too, because single sign-on needs it. */
   readonly publicUrl?: string | undefined;
   /** The CA certificates in PEM format. If absent, the system's CAs are trusted. */
@@ -66,12 +68,17 @@ function isServerUrl(url: unknown): boolean {
 export function urlsOf(context: Context, kind: ServerKind): readonly string[] {
   const marathon = [...new Set([...gatewayUrls(context), ...context.marathon])];
   if (kind !== "cluster") return kind === "master" ? context.master : marathon;
-  return context.loginUrl === undefined ? [...(context.cluster ?? []), ...marathon] : [...marathon, ...(context.cluster ?? [])];
+  return (context.loginUrl ?? context.preferredUrl) === undefined
+    ? [...(context.cluster ?? []), ...marathon]
+    : [...marathon, ...(context.cluster ?? [])];
 }
 
 /** Returns the URLs of Marathon that this computer may reach without a tunnel. */
-function gatewayUrls({ loginUrl, marathon, publicMarathon = [] }: Context): readonly string[] {
-  return [...new Set([...(loginUrl === undefined ? marathon : [loginUrl]), ...publicMarathon])];
+function gatewayUrls({ loginUrl, marathon, publicMarathon = [], preferredUrl }: Context): readonly string[] {
+  const preferred = publicMarathon.filter((url) => url === preferredUrl);
+  // A computer that logged in inside the machines' network, and now prefers a public address, has left that network.
+  const own = preferred.length === 0 ? marathon : [];
+  return [...new Set([...preferred, ...(loginUrl === undefined ? own : [loginUrl]), ...publicMarathon])];
 }
 
 /** Whether the address names only servers of the context's ensemble, and the path of its masters or of Marathon. */
@@ -114,7 +121,11 @@ export function contextTls(
   { context, machineDir }: { readonly context: Context; readonly machineDir?: string | undefined },
   authorization: (() => string) | undefined,
 ): Tls {
-  const urls = gatewayUrls(context).filter((url) => url.startsWith("https:"));
+  const gateways = gatewayUrls(context);
+  // If the first private address does not respond, this computer may have left the machines' network.
+  const urls = [...new Set([...gateways.slice(0, 1), ...(context.publicMarathon ?? []), ...gateways])].filter((url) =>
+    url.startsWith("https:"),
+  );
   if (machineDir !== undefined || urls.length === 0) return tlsTrusting(context.ca);
   const tls = userTls(context);
   if (context.clusterId === undefined || !authorization) return tls;
