@@ -34,7 +34,7 @@ const status: ClusterStatus = {
   clusterId: "id",
   name: "prod",
   machines: [
-    machine("alder", 1, { zookeeper: "leader" }),
+    { ...machine("alder", 1, { zookeeper: "leader" }), publicAddress: "203.0.113.101" },
     machine("birch", 2, { zookeeper: "follower" }),
     machine("cedar", 3),
     machine("elm", 4, { components: [{ name: "proxy", isRunning: false, restarts: 3 }] }),
@@ -196,18 +196,33 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   const [download] = await Promise.all([page.waitForEvent("download"), secretLink.click()]);
   expect([download.suggestedFilename(), await text(await download.createReadStream())]).toEqual(["secret", "s"]);
   await press("Done");
+  for (const [name, before, after] of [
+    ["birch", "", " b.example.com"],
+    ["alder", "203.0.113.101", ""],
+  ] as const) {
+    await page.getByRole("button", { name: `Set the public address of ${name}` }).click();
+    expect(await dialog.getByRole("textbox").inputValue()).toBe(before);
+    await dialog.getByRole("textbox").fill(after);
+    if (after) problems.push(...(await checkAppearance(page, "managed-cluster-public-address", dialog)));
+    await press("Save");
+    await dialog.waitFor({ state: "detached" });
+  }
   expect(api.writes).toEqual([
     'POST /join-tokens {"role":"master","lifetimeSeconds":86400}',
     'POST /users {"name":"ann","role":"deployer","groups":["/shop","/blog"]}',
     "DELETE /users/ann",
     "DELETE /join-tokens/f3a9c1",
     'POST /frameworks/chronos/config {"team":"data"}',
+    'POST /machines/birch/public-address {"publicAddress":"b.example.com"}',
+    "POST /machines/alder/public-address {}",
   ]);
 
   api.role = "viewer";
   await page.getByRole("button", { name: "中文" }).click();
   await row("机器", "oak").getByText("降级：磁盘").waitFor();
   await row("机器", "cedar").getByText("无响应").waitFor();
+  await row("机器", "alder").getByText("203.0.113.101").waitFor();
+  expect(await row("机器", "alder").getByRole("button").count()).toBe(0);
   problems.push(...(await checkAppearance(page, "managed-cluster-viewer", row("机器", "cedar"))));
   expect(await page.getByRole("table").count()).toBe(1);
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);

@@ -40,6 +40,11 @@ export function withPublicAddresses(service: ServiceStatus): ServiceStatus {
   return { ...service, addresses: [...new Map(shown.map((one) => [`${one.address} ${one.portIndex}`, one])).values()] };
 }
 
+/** Returns the host of a link to a machine's port. A page that was loaded from a private address keeps to those. */
+export function linkHost(ip: string, pageHost: string): string {
+  return machinesByIp.has(pageHost) ? ip : (machinesByIp.get(ip)?.publicAddress ?? ip);
+}
+
 export function hasMachineNames(): boolean {
   return machinesByIp.size > 0;
 }

@@ -1,4 +1,4 @@
-import { machineName } from "@mesolite/client";
+import { linkHost, machineName } from "@mesolite/client";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 import { type ReactNode, useMemo } from "react";
@@ -308,12 +308,13 @@ function Health({ row }: { row: Row }): ReactNode {
 
 function Endpoints({ instance, address }: { instance: Instance; address: string | undefined }): ReactNode {
   const { host, ports = [] } = instance;
+  const linked = linkHost(host, location.hostname);
   return (
     <span className="endpoints mono">
       {(ports.length === 0 || machineName(host) !== host) && <span>{machineName(host)}</span>}
       {ports.map((port) => (
-        <a key={port} href={`http://${host}:${port}`} target="_blank" rel="noreferrer">
-          {host}:{port}
+        <a key={port} href={`http://${linked}:${port}`} target="_blank" rel="noreferrer">
+          {linked}:{port}
         </a>
       ))}
       {address && (

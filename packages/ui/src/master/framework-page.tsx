@@ -3,9 +3,12 @@ import { Link, useParams, useSearch } from "@tanstack/react-router";
 import { type ReactNode, useMemo, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
+import { pageAt } from "../shared/rail.ts";
+import { isGateway } from "../shared/session.ts";
 import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import type { Framework } from "./cluster/cluster.ts";
+import { marathonOf } from "./cluster/marathon-of.ts";
 import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
@@ -43,7 +46,7 @@ export function FrameworkPage(): ReactNode {
         <h1>{framework?.name ?? frameworkId}</h1>
         {framework && <StateLabel tone={frameworkState(framework.state).tone}>{frameworkState(framework.state).text}</StateLabel>}
         <span className="push" />
-        {framework && <WebPage url={framework.webUi} />}
+        {framework && <WebPage url={framework.webUi} isMarathon={framework === marathonOf(cluster)} />}
         {framework && framework.state !== "completed" && <TearDown framework={framework} tasks={running.length} />}
       </div>
       <Tabs label={messages.framework} tabs={tabs} value={tab} />
@@ -65,10 +68,10 @@ export function FrameworkPage(): ReactNode {
 }
 
 /** The framework supplies this URL, so only http and https URLs become links. Anything else could run a script. */
-function WebPage({ url }: { url: string }): ReactNode {
+function WebPage({ url, isMarathon }: { url: string; isMarathon: boolean }): ReactNode {
   if (!/^https?:\/\//.test(url)) return null;
   return (
-    <a className="btn" href={url} rel="noreferrer">
+    <a className="btn" href={isGateway && isMarathon ? pageAt(url, "/") : url} rel="noreferrer">
       {messages.webPage}
     </a>
   );

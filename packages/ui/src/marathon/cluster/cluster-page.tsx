@@ -1,6 +1,6 @@
 import type { ClusterStatus } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { Banner, MaybeStale } from "../../shared/banner.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
@@ -13,6 +13,7 @@ import { JoinTokens } from "./join-tokens.tsx";
 import { Keys } from "./keys.tsx";
 import { machineState, type Member } from "./machine-state.ts";
 import { messages } from "./messages.ts";
+import { PublicAddress, PublicAddressDialog } from "./public-address.tsx";
 import { listPollMs, status } from "./queries.ts";
 import { Expiry } from "./section.tsx";
 
@@ -20,6 +21,7 @@ import { Expiry } from "./section.tsx";
 export function ClusterPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(status);
   const caller = useQuery({ ...whoami, refetchInterval: listPollMs }).data;
+  const [edited, edit] = useState<Member>();
   return (
     <>
       <div className="bar">
@@ -43,12 +45,13 @@ export function ClusterPage(): ReactNode {
           <DataTable
             label={messages.machines}
             rows={data.machines}
-            columns={columns(data, dataUpdatedAt)}
+            columns={columns(data, dataUpdatedAt, caller?.role === "admin" ? edit : undefined)}
             rowKey={({ id }) => id}
             empty={messages.nothingFound}
           />
         </MaybeStale>
       )}
+      {edited && <PublicAddressDialog machine={edited} close={() => edit(undefined)} />}
       {(data ?? error) && caller && caller.role !== "viewer" && <Frameworks caller={caller} />}
       {(data ?? error) && caller?.role === "admin" && (
         <>
@@ -124,8 +127,9 @@ function Summary({ status: { quorum, network, ...rest }, nowMs }: { status: Clus
 }
 
 function columns(
-  { masterLeader, marathonLeader, network, warnings, upgrade }: ClusterStatus,
+  { machines, masterLeader, marathonLeader, network, warnings, upgrade }: ClusterStatus,
   nowMs: number,
+  edit: ((machine: Member) => void) | undefined,
 ): CellColumn<Member>[] {
   const leads = ({ name, report }: Member): string =>
     [name === masterLeader && "Mesos", name === marathonLeader && "Marathon", report?.zookeeper === "leader" && "ZooKeeper"]
@@ -139,6 +143,13 @@ function columns(
     isOptional: true,
     value: ({ subnet }) => subnet ?? "",
     cell: ({ subnet }) => <span className="mono">{subnet}</span>,
+  };
+  const publicColumn: CellColumn<Member> = {
+    key: "publicAddress",
+    title: messages.publicAddress,
+    isOptional: true,
+    value: ({ publicAddress }) => publicAddress ?? "",
+    cell: (machine) => <PublicAddress machine={machine} edit={edit} />,
   };
   return [
     { key: "name", title: messages.machine, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
@@ -157,6 +168,7 @@ function columns(
       value: ({ ip }) => ip,
       cell: ({ ip }) => <span className="mono">{ip}</span>,
     },
+    ...(edit || machines.some(({ publicAddress }) => publicAddress) ? [publicColumn] : []),
     ...(network ? [subnetColumn] : []),
     {
       key: "version",
