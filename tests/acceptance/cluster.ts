@@ -1,5 +1,6 @@
 // The machines that the scenarios of one test file share. Every server has its own disk, Docker Engine and default-deny firewall.
-// The laptop is not a member. It has the contexts `admin`, which is current, and `ann`, a deployer.
+// The laptop is behind NAT. It has the contexts `admin`, which is current, and `ann`, a deployer. The neighbour is not a member either,
+// but is in the servers' network. It probes their ports, runs the drivers of Spark and MPI, and hosts the servers that they call.
 import { loadavg } from "node:os";
 import type { ClusterStatus } from "@mesolite/api";
 import { expect, test } from "vitest";
@@ -13,12 +14,13 @@ import {
   testNetwork,
 } from "../support/machines/cluster-machines.ts";
 import { enableFirewall } from "../support/machines/firewall.ts";
+import { publicAddressOf } from "../support/machines/hosts.ts";
 import { type Need, onMachineWith } from "../support/needs.ts";
 import { startS3Server } from "../support/s3-server.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { importImages } from "./images.ts";
 
-export type Name = "a" | "b" | "c" | "worker" | "vault" | "replacement" | "rescue" | "solo" | "partner" | "laptop";
+export type Name = "a" | "b" | "c" | "worker" | "vault" | "replacement" | "rescue" | "solo" | "partner" | "laptop" | "neighbour";
 
 export interface Task {
   readonly id: string;
@@ -37,27 +39,35 @@ export const on = {} as Record<Name, TestMachine>;
 /** What the first `init` printed. */
 export const welcome = { masterToken: "", agentToken: "", login: "", password: "" };
 
+/** The laptop's router and the neighbour, which are outside the range that the firewalls open to machines. */
+export const userRange = `${testNetwork}.100/31`;
+
+const passwords = new Map<string, string>();
+let isBehindNat = false;
 let machines: TestMachines<Name> | undefined;
 let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;
 let failedStep: string | undefined;
 
 /**
- * Boots the servers and the laptop for a test file.
+ * Boots the servers, the laptop and the neighbour for a test file.
  * @param needs the prerequisites of its scenarios, beyond those of `provision`
- * @param releases the released commits that the machines can install
+ * @param releases the released commits that the machines can install. Those need a direct route, so the file calls `moveLaptopBehindNat` later
  */
 export function useMachines(servers: readonly Name[], needs: readonly Need[], releases: readonly string[] = []): void {
-  const names = [...servers, "laptop"] as const;
+  const names = [...servers, "laptop", "neighbour"] as const;
   const programs = ["docker", "zookeeper", "curlAndJq", "postgresql", "redis", "nginx", "ufw", "wireguard"] as const;
   const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs, ...needs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");
-    const mounts = { laptop: downloadsOn("laptop") };
+    const mounts = { neighbour: downloadsOn("neighbour") };
     machines = await openTestMachines({ directory: scratch.path, names, mounts, releases, diskGiB: 8 });
     Object.assign(on, machines.byName);
-    await on.laptop.powerOff();
-    await on.laptop.boot(`${testNetwork}.100`); // Outside the range that the firewalls open to machines.
+    for (const [index, machine] of [on.laptop, on.neighbour].entries()) {
+      await machine.powerOff();
+      await machine.boot(`${testNetwork}.${100 + index}`);
+    }
+    if (releases.length === 0) moveLaptopBehindNat();
   }, 900_000);
   afterAll(async () => {
     await s3?.stop();
@@ -65,6 +75,19 @@ export function useMachines(servers: readonly Name[], needs: readonly Need[], re
     scratch?.remove();
   });
 }
+
+export function moveLaptopBehindNat(): void {
+  on.laptop.host.moveBehindNat([80, 8443]);
+  isBehindNat = true;
+}
+
+/** Returns the address at which the laptop reaches a server. */
+export const addressOf = (name: Name): string => (isBehindNat ? publicAddressOf(on[name].ip) : on[name].ip);
+/** Returns the login command that `init` printed, with another host. */
+export const loginAt = (host: string): string => welcome.login.replace(/(?<=https:\/\/)[^:]+/, host);
+/** Runs `init` or `join` with the server's public address, if it has one yet. */
+export const setUpPublic = (name: Name, words: string): Promise<string> =>
+  on[name].setUp(isBehindNat ? `${words} --public-address ${addressOf(name)}` : words);
 
 /** Declares a test that changes the cluster. After a failure, the remaining steps of the file fail immediately. */
 export function step(title: string, run: () => Promise<void>): void {
@@ -83,16 +106,16 @@ export function step(title: string, run: () => Promise<void>): void {
 /** Installs the package, the firewall of the production guide, a Docker Engine and the images. */
 export async function provision(machine: TestMachine, commit?: string): Promise<void> {
   await machine.install(commit);
-  await enableFirewall(machine, on.laptop.ip);
+  await enableFirewall(machine, userRange);
   await startServices(machine);
   importImages(machine.pathOf("/run/docker.sock"));
 }
 
 /** Runs `init` on machine a, joins the other provisioned machines, and logs the laptop in as the administrator. */
 export async function createCluster(role: "master" | "agent", ...others: readonly Name[]): Promise<void> {
-  Object.assign(welcome, parseInitOutput(await on.a.setUp("init")));
-  await Promise.all(others.map((name) => on[name].setUp(`join ${welcome[`${role}Token`]}`)));
-  await logIn(`${welcome.login} --name admin`, "admin", welcome.password);
+  Object.assign(welcome, parseInitOutput(await setUpPublic("a", "init")));
+  await Promise.all(others.map((name) => setUpPublic(name, `join ${welcome[`${role}Token`]}`)));
+  await logIn("admin");
 }
 
 /** Boots a server that is powered off, but does not start Mesolite. */
@@ -109,7 +132,7 @@ async function startServices(machine: TestMachine): Promise<void> {
 
 /** Starts an S3 server outside the cluster, and returns the settings for it. */
 export async function startRepository(): Promise<readonly string[]> {
-  s3 = await startS3Server(`${on.laptop.root}/s3`, { host: on.laptop.host });
+  s3 = await startS3Server(`${on.neighbour.root}/s3`, { host: on.neighbour.host });
   return s3.settings;
 }
 
@@ -151,13 +174,16 @@ export async function expectMembers(masters: readonly Name[], agents: readonly N
   await poll(summary).toEqual({ roles, voters: masters.length, available: masters.length });
 }
 
-export function logIn(command: string, principal: string, password: string): Promise<string> {
-  return on.laptop.run(`echo ${password} | ${command} --principal ${principal} --password-stdin`);
+/** Creates a context with the name of the user, and makes it current. */
+export function logIn(principal: string, command = welcome.login, client = on.laptop): Promise<string> {
+  const password = passwords.get(principal) ?? welcome.password;
+  return client.run(`echo ${password} | ${command} --name ${principal} --principal ${principal} --password-stdin`);
 }
 
 /** Adds a user, and a context of the same name on the laptop. */
-export async function addUser(name: string, options: string, login = welcome.login, adminContext = "admin"): Promise<void> {
+export async function addUser(name: string, options: string): Promise<void> {
   const { password } = await on.laptop.json<{ password: string }>(`mesolite user add ${name} ${options} --json`);
-  await eventually(`${name} logs in`, () => logIn(`${login} --name ${name}`, name, password));
-  await asAdmin(`context use ${adminContext}`);
+  passwords.set(name, password);
+  await eventually(`${name} logs in`, () => logIn(name));
+  await asAdmin("context use admin");
 }

@@ -1,4 +1,4 @@
-// A webhook on the laptop, which receives the messages of the whole cluster.
+// A webhook on the neighbour, which receives the messages of the whole cluster.
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { listenOn } from "../support/machines/listen-on.ts";
@@ -16,8 +16,8 @@ const server = createServer(
 );
 
 export async function addWebhook(): Promise<void> {
-  await listenOn(on.laptop.host, 9999, server);
-  await asAdmin(`notify add http://${on.laptop.ip}:9999/`);
+  await listenOn(on.neighbour.host, 9999, server);
+  await asAdmin(`notify add http://${on.neighbour.ip}:9999/`);
 }
 
 export async function removeWebhook(): Promise<void> {

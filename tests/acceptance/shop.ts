@@ -96,11 +96,11 @@ export async function servicesOpenTo(client: TestMachine): Promise<string[]> {
   return [...new Set((await Promise.all(results)).flat())];
 }
 
-/** The databases respond to their project, have no host port, and stay closed to a laptop that routes to them through their machine. */
+/** The databases respond to their project, have no host port, and stay closed to a neighbour that routes to them through their machine. */
 export async function expectPrivate(server = on.b): Promise<void> {
   await poll(() => asAdmin("exec /shop/client -- pg_isready -h db -U postgres")).toContain("accepting connections");
   expect(await server.run("docker ps --format '{{.Ports}}'")).not.toContain("->");
   const [address] = (await asAdmin("exec /shop/db -- getent hosts db")).split(" ");
-  const probe = await on.laptop.attempt(`ip route replace ${address} via ${server.ip}; pg_isready -t 2 -h ${address}`);
+  const probe = await on.neighbour.attempt(`ip route replace ${address} via ${server.ip}; pg_isready -t 2 -h ${address}`);
   expect(probe.output).toBe(`${address}:5432 - no response\n`);
 }

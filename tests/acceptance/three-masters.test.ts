@@ -8,7 +8,7 @@ import { repairs } from "./scenarios/repairs.ts";
 import { setup } from "./scenarios/setup.ts";
 import { teams } from "./scenarios/teams.ts";
 
-useMachines(["a", "b", "c"], ["busybox", "mpi", "pip"]);
+useMachines(["a", "b", "c"], ["busybox", "chromium", "mpi", "pip"]);
 
 describe("setup", setup);
 describe("repairs", repairs);

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { eventually } from "../support/eventually.ts";
 import type { Program } from "../support/program.ts";
-import { ipsOf, type Name, on, poll } from "./cluster.ts";
+import { addressOf, type Name, on, poll } from "./cluster.ts";
 
 /** Each instance responds with its machine's name and the value of a secret. */
 export const web = {
@@ -29,12 +29,12 @@ export async function expectResponses(client: Name, address: string, instances: 
 }
 
 export const expectServed = (proxy: Name, ...instances: readonly Name[]): Promise<void> =>
-  expectResponses("laptop", on[proxy].ip, instances);
+  expectResponses("laptop", addressOf(proxy), instances);
 
 /** Starts http-load.mjs on the laptop, and waits for its first responses. */
 export async function startLoad(host: string, ...proxies: readonly Name[]): Promise<Program> {
   on.laptop.write("http-load.mjs", readFileSync(`${import.meta.dirname}/http-load.mjs`));
-  const load = on.laptop.start(`exec timeout 600 node http-load.mjs ${host} ${ipsOf(...proxies).join(" ")}`);
+  const load = on.laptop.start(`exec timeout 600 node http-load.mjs ${host} ${proxies.map(addressOf).join(" ")}`);
   await eventually("the load has started", () => requestsOf(load).length >= 50);
   return load;
 }

@@ -8,8 +8,10 @@ export function access(): void {
     const urls = ["5050/state", "5051/state", "8443/v2/apps", "8444/v2/cluster/status"].map(
       (path) => `https://${on.a.ip}:${path}`,
     );
-    const codes = await on.laptop.run(`mesolite context show --ca > ca.pem
-      for url in ${urls.join(" ")}; do curl -sS --cacert ca.pem -o /dev/null -w '%{http_code} ' $url; done`);
+    on.neighbour.write("ca.pem", await asAdmin("context show --ca"));
+    const codes = await on.neighbour.run(
+      `for url in ${urls.join(" ")}; do curl -sS --cacert ca.pem -o /dev/null -w '%{http_code} ' $url; done`,
+    );
     expect(codes).toBe("401 401 401 401 ");
   });
 
@@ -25,7 +27,7 @@ export function access(): void {
     await on.laptop.run("mesolite remove /blog/feed --context bob");
   });
 
-  step("the databases stay closed to the laptop while the host's firewall is off", async () => {
+  step("the databases stay closed to the neighbour while the host's firewall is off", async () => {
     await on.b.run("ufw disable");
     await expectPrivate();
     await on.b.run("ufw --force enable");

@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { expectEveryTransaction, expectNoCorruption } from "../bank.ts";
 import {
+  addressOf,
   applyLines,
   asAdmin,
   expectMembers,
@@ -10,6 +11,7 @@ import {
   ipsOf,
   joinToken,
   logIn,
+  loginAt,
   type Name,
   on,
   poll,
@@ -18,6 +20,7 @@ import {
   provision,
   runningIds,
   runningTasks,
+  setUpPublic,
   status,
   step,
   welcome,
@@ -91,7 +94,7 @@ export function disasters(): void {
     await on.laptop.run("mesolite cluster remove a --yes");
     await poll(peers).not.toContain(`${on.a.ip}:`);
     await provision(on.replacement);
-    await on.replacement.setUp(`join ${await joinToken("master")}`);
+    await setUpPublic("replacement", `join ${await joinToken("master")}`);
     await expectMembers(["b", "c", "replacement"], ["worker"]);
     await expectServed("replacement", "b", "c", "worker");
   });
@@ -104,18 +107,20 @@ export function disasters(): void {
   });
 
   step("the keys are rotated under load with no failed request, and those of the removed master stop working", async () => {
-    await on.laptop.run(`${withPassphrase}; mesolite backup first.backup; mesolite context show --ca > old-ca.pem`);
+    await on.laptop.run(`${withPassphrase}; mesolite backup first.backup`);
+    const oldCa = await asAdmin("context show --ca");
+    on.neighbour.write("old-ca.pem", oldCa);
     const oldLogin = (await on.b.run(`jq -r '.principal + ":" + .secret' ${on.b.dir}/private/context.json`)).trim();
     const curl = "curl -sSL --location-trusted --max-time 30 --cacert old-ca.pem -o /dev/null -w '%{http_code}\\n'";
     const codes = (login: string): string =>
       ["5050/state", "8443/v2/apps", "8444/v2/cluster/whoami"]
         .map((path) => `${curl} -u ${login} https://${on.b.ip}:${path} || true`)
         .join("; ");
-    expect(await on.laptop.run(codes(oldLogin))).toBe("200\n".repeat(3));
+    expect(await on.neighbour.run(codes(oldLogin))).toBe("200\n".repeat(3));
     const stableIds = async (): Promise<string[]> => (await runningIds()).filter((id) => !id.startsWith("shop_web"));
     const before = await stableIds();
     const load = await startLoad("web.test", "b", "c", "replacement", "worker");
-    const api = on.laptop.start(`for i in $(seq 1000); do ${codes(`admin:${welcome.password}`)}; sleep 0.5; done`);
+    const api = on.neighbour.start(`for i in $(seq 1000); do ${codes(`admin:${welcome.password}`)}; sleep 0.5; done`);
     const startedMs = Date.now();
     const { output } = await on.laptop.attempt("mesolite cluster rotate-keys --yes --ignore-frameworks", 400_000);
     await Promise.all([load.stop(), api.stop()]);
@@ -124,10 +129,10 @@ export function disasters(): void {
     expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
     expect(new Set(api.output().match(/^\d{3}$/gm))).toEqual(new Set(["200"]));
     expect(await stableIds()).toEqual(before);
-    expect(await on.laptop.run(codes(oldLogin))).toBe("401\n".repeat(3));
+    expect(await on.neighbour.run(codes(oldLogin))).toBe("401\n".repeat(3));
     await expectMembers(["b", "c", "replacement"], ["worker"]);
     const ca = await on.worker.run(`cat ${on.worker.dir}/ca.pem`);
-    expect(ca).not.toContain(await on.laptop.run("cat old-ca.pem"));
+    expect(ca).not.toContain(oldCa);
     expect(await asAdmin("context show --ca")).toBe(ca);
   });
 
@@ -140,7 +145,7 @@ export function disasters(): void {
 
     await on.laptop.run("mesolite restore first.backup --yes");
     await poll(healthyWebHosts).toHaveLength(3);
-    await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${on.b.ip}`)).toMatch(/ hello$/);
+    await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${addressOf("b")}`)).toMatch(/ hello$/);
     expect(await on.laptop.run("mesolite user list")).toContain("vera");
     expect(await runningIds("/db")).toEqual(dbTasks);
   });
@@ -198,7 +203,7 @@ export function disasters(): void {
     const startedMs = Date.now();
     await on.rescue.setUp(restore);
     // The hash of the first CA and the administrator's password still work.
-    await logIn(`${welcome.login.replace(on.a.ip, on.rescue.ip)} --name rescued`, "admin", welcome.password);
+    await logIn("admin", loginAt(addressOf("rescue")));
     await expectMembers(["rescue"], ["worker"]);
     await poll(() => runningIds("/db")).toEqual(dbTasks);
     printTime("From init --restore until the agent has returned", startedMs);

@@ -3,25 +3,29 @@ import { expect } from "vitest";
 import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
 import { laterPackage } from "../../support/machines/later-package.ts";
 import {
+  addressOf,
   addUser,
   applyLines,
   asAdmin,
   expectMembers,
   joinToken,
   logIn,
+  loginAt,
   on,
   poll,
   provision,
   runningIds,
   step,
+  userRange,
   warnings,
+  welcome,
 } from "../cluster.ts";
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 import { requestsOf, startLoad } from "../web.ts";
 import { machineShutdown } from "./machine-shutdown.ts";
 
-/** Creates a cluster on the machine `solo`, adds `partner`, and ends with `leave` on both. */
+/** Creates a cluster on the machine `solo`, adds `partner`, and ends with `leave` on both. Neither knows its public address. */
 export function newCluster(): void {
   step("init and doctor print the firewall rules that containers lack, and those rules work", async () => {
     // The kernel and the services of a server with 1 GB leave about this much.
@@ -31,16 +35,17 @@ export function newCluster(): void {
     await on.solo.run("ufw show added | sed -n '/docker0/ s/^ufw/ufw delete/p' | sh -e");
     await on.solo.setUp("init");
     await on.solo.member?.waitForOutput("Containers cannot");
-    const { login, password } = parseInitOutput(on.solo.member?.output() ?? "");
-    await logIn(`${login} --name solo`, "admin", password);
-    await addUser("sam", "--role deployer --group /shop", login, "solo");
+    Object.assign(welcome, parseInitOutput(on.solo.member?.output() ?? ""));
+    welcome.login = loginAt(addressOf("solo"));
+    await logIn("admin");
+    await addUser("sam", "--role deployer --group /shop");
     const report = await on.laptop.attempt("mesolite doctor");
     expect(report).toEqual({ status: 1, output: expect.stringContaining("Containers cannot") });
     await on.solo.run((report.output.match(/ufw allow .*/g) ?? []).join("\n"));
     await poll(() => asAdmin("doctor")).toContain("Containers reach DNS and virtual IPs");
   });
 
-  step("a deployer runs the Compose project there with the images' own users, closed to the laptop", async () => {
+  step("a deployer runs the Compose project there with the images' own users, closed to the neighbour", async () => {
     const asSam = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=sam mesolite ${words}`);
     const file = composeFile.replaceAll(/^ *(x-mesolite: \{ )?(user|autoscale): .*\n/gm, "");
     on.laptop.write("compose.yaml", file.replace("command: sleep", "mem_reservation: 32m\n    $&"));
@@ -116,7 +121,7 @@ export function newCluster(): void {
     const asSam = (script: string): Promise<string> => on.laptop.run(`export MESOLITE_CONTEXT=sam; ${script}`);
     const statuses = (login: string): Promise<string[]> =>
       Promise.all(
-        [on.solo, on.partner].map(({ ip }) =>
+        [addressOf("solo"), addressOf("partner")].map((ip) =>
           on.laptop.run(`curl -s -m 5 -o /dev/null -w '%{http_code}' -u ${login} -H 'Host: shop.test' http://${ip}`),
         ),
       );
@@ -141,15 +146,15 @@ export function newCluster(): void {
     const checks = Object.entries(kinds).map(async ([id, fields]) => {
       const app = { id, cpus: 0.1, mem: 64, constraints: [["machine", "IS", "partner"]], ...fields };
       const apply = (rules: object) => on.laptop.run(applyLines({ ...app, expose: { host: `${id}.test`, ...rules } }));
-      const isServed = async (address: string): Promise<boolean> =>
-        (await on.laptop.attempt(`curl -s -m 2 -H 'Host: ${id}.test' http://${address}`)).output.includes("Welcome");
+      const isServed = async (address: string, client = on.neighbour): Promise<boolean> =>
+        (await client.attempt(`curl -s -m 2 -H 'Host: ${id}.test' http://${address}`)).output.includes("Welcome");
       await apply({});
       const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps /${id} --json`);
       const direct = () => isServed(`${on.partner.ip}:${ports[0]}`);
       await poll(direct).toBe(true);
-      await apply({ allow: [on.laptop.ip] });
+      await apply({ allow: [userRange] });
       await poll(direct).toBe(false);
-      expect(await isServed(on.solo.ip)).toBe(true);
+      expect(await isServed(addressOf("solo"), on.laptop)).toBe(true);
       await apply({});
       await poll(direct).toBe(true);
     });
@@ -163,7 +168,7 @@ export function newCluster(): void {
       mem: 64,
       cmd: "echo Welcome > index.html; exec busybox httpd -f -p $PORT0",
       constraints: [["machine", "IS", "partner"]],
-      expose: { host: "admin.shop.test", allow: [on.laptop.ip] },
+      expose: { host: "admin.shop.test", allow: [userRange] },
     };
     const signalDns = (name: string) => on.partner.run(`kill -${name} $(pgrep -x mesolite-dns)`);
     await signalDns("STOP");
@@ -172,7 +177,7 @@ export function newCluster(): void {
       const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps ${app.id} --json`);
       const request = `curl -s -m 2 http://${on.partner.ip}:${ports[0]}`;
       await poll(() => on.solo.run(request)).toContain("Welcome");
-      expect((await on.laptop.attempt(request)).output).toBe("");
+      expect((await on.neighbour.attempt(request)).output).toBe("");
     } finally {
       await signalDns("CONT");
     }

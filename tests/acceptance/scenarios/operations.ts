@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { fillLogin, openBrowserOn, useTerminal } from "../../ui/pages.ts";
 import {
+  addressOf,
   applyLines,
   asAdmin,
   asDeployer,
@@ -78,14 +79,14 @@ export function operations(): void {
       team: "ops",
       fix: expect.stringContaining("check the task logs"),
       cause: expect.stringContaining("status 3"),
-      link: expect.stringContaining("/ui/#/jobs/ops.dump"),
+      link: expect.toBeOneOf((["a", "b", "c"] as const).map((name) => `https://${addressOf(name)}:8443/ui/#/jobs/ops.dump`)),
     });
     expect(JSON.stringify(message)).not.toContain("42-private");
   });
 
   step("a browser's login, and the history and the log of a crash, survive a failover of the master and Marathon", async () => {
     await using browser = await openBrowserOn(on.laptop);
-    await browser.page.goto(`https://${on.b.ip}:8443`);
+    await browser.page.goto(`https://${addressOf("b")}:8443`);
     await fillLogin(browser.page, "admin", welcome.password);
     await useTerminal(browser.page, "/web");
     await asDeployer("exec /shop/cache -- redis-cli debug segfault || true");
@@ -95,8 +96,8 @@ export function operations(): void {
     await failOverToA("marathon");
     await poll(() => asDeployer("history /shop/cache")).toMatch(/status 139|segmentation/i);
     await poll(() => asDeployer("logs /shop/cache --previous --timestamps")).toMatch(/^\d{4}-\d\d-\d\dT\S+ .*REDIS BUG REPORT/m);
-    await poll(() => on.laptop.run(`curl -ksSfu admin:${welcome.password} https://${on.b.ip}:8443/mesos/health`)).toBe("");
+    await poll(() => on.laptop.run(`curl -ksSfu admin:${welcome.password} https://${addressOf("b")}:8443/mesos/health`)).toBe("");
     await useTerminal(browser.page, "/web");
-    expect(browser.page.url()).toContain(`${on.b.ip}:8443/ui/`);
+    expect(browser.page.url()).toContain(`${addressOf("b")}:8443/ui/`);
   });
 }

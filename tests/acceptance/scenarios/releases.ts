@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Program } from "../../support/program.ts";
-import { addUser, on, poll, runningIds, step } from "../cluster.ts";
+import { addressOf, addUser, on, poll, runningIds, step } from "../cluster.ts";
 import { importBoxImage } from "../images.ts";
 import { requestsOf, startLoad } from "../web.ts";
 
@@ -61,7 +61,7 @@ const asPaula = (words: string): Promise<string> => on.laptop.run(command(words)
 const query = (text: string): Promise<string> => asPaula(`run --app /press/blog/web -- psql -Atc '${text}' 2> /dev/null`);
 
 async function expectPage(text: string): Promise<void> {
-  const responses = await on.laptop.run(`curl -fsS -w '\\n' -H 'Host: blog.test' 'http://${on.a.ip}/cgi-bin/page?[1-6]'`);
+  const responses = await on.laptop.run(`curl -fsS -w '\\n' -H 'Host: blog.test' 'http://${addressOf("a")}/cgi-bin/page?[1-6]'`);
   expect(responses).toBe(`${text}\n`.repeat(6));
 }
 

@@ -1,6 +1,19 @@
 import { expect } from "vitest";
 import { testNetwork } from "../../support/machines/cluster-machines.ts";
-import { asAdmin, expectMembers, healthyHosts, on, poll, powerOn, printTime, status, step, warnings } from "../cluster.ts";
+import {
+  addressOf,
+  asAdmin,
+  expectMembers,
+  healthyHosts,
+  on,
+  poll,
+  powerOn,
+  printTime,
+  setUpPublic,
+  status,
+  step,
+  warnings,
+} from "../cluster.ts";
 import { expectEveryRow, expectPrivate, whileOrdering } from "../shop.ts";
 import { expectServed } from "../web.ts";
 
@@ -29,9 +42,10 @@ export function repairs(): void {
     const before = await machineIds();
     await whileOrdering(() => on.b.powerOff());
     await powerOn(on.b, `${testNetwork}.42`);
-    await on.b.setUp("join");
+    await setUpPublic("b", "join");
     await expectRepaired();
     expect(await machineIds()).toEqual(before);
+    expect(await asAdmin("context show")).toContain(addressOf("b"));
     expect(await healthyHosts("/shop/db")).toEqual([`${testNetwork}.42`]);
     await poll(warnings).toBe("");
   });

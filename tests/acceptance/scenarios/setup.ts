@@ -1,4 +1,5 @@
 import {
+  addressOf,
   addUser,
   applyLines,
   asDeployer,
@@ -29,7 +30,7 @@ export async function deployShop(): Promise<void> {
   await addUser("ann", `--role deployer --group /shop --run-as ${unixUser}`);
   on.laptop.write("compose.yaml", composeFile);
   await asDeployer("apply compose.yaml --timeout 150secs");
-  await poll(() => on.laptop.run(`curl -fsS -m 5 -H 'Host: shop.test' http://${on.a.ip}`)).toContain("Welcome to nginx");
+  await poll(() => on.laptop.run(`curl -fsS -m 5 -H 'Host: shop.test' http://${addressOf("a")}`)).toContain("Welcome to nginx");
   await poll(() => sql("select 1")).toBe("1");
 }
 

@@ -6,6 +6,8 @@ import {
   applyLines,
   asAdmin,
   expectMembers,
+  logIn,
+  loginAt,
   type Name,
   on,
   poll,
@@ -22,10 +24,10 @@ import { expectServed } from "../web.ts";
 const quickJvm = "-XX:TieredStopAtLevel=1";
 const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl SPARK_SUBMIT_OPTS=${quickJvm}\n${lines}`;
 
-/** Writes an example, and runs the last block of its README. */
+/** Writes an example, and runs the last block of its README. The tasks connect to their driver, so it runs on the neighbour. */
 async function followReadme(example: string): Promise<string> {
-  const readme = await on.laptop.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
-  return on.laptop.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
+  const readme = await on.neighbour.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
+  return on.neighbour.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
 }
 
 /** Adds the team `data` with the deployer `etl`, and leaves no task of it. */
@@ -59,9 +61,11 @@ export function teams(): void {
   });
 
   step("the deployer runs MPI from its README, and a job survives a restart of the agents", async () => {
+    await on.neighbour.install();
+    await logIn("etl", loginAt(on.a.ip), on.neighbour);
     expect(await followReadme("mpi")).toContain("pi is 3.141592654");
     const rank = "echo computing; until [ -e /etc/finish ]; do sleep 1; done";
-    const job = on.laptop.start(asEtl(`cd mpi; exec ./mpirun.mjs -n 3 sh -c '${rank}'`));
+    const job = on.neighbour.start(asEtl(`cd mpi; exec ./mpirun.mjs -n 3 sh -c '${rank}'`));
     await poll(async () => job.output().match(/^computing/gm)).toHaveLength(3);
     const restartMs = Date.now();
     for (const machine of [on.a, on.b, on.c]) machine.signal("agent", "SIGKILL");
@@ -74,13 +78,13 @@ export function teams(): void {
   });
 
   step("the deployer runs Spark from its README", async () => {
-    installSpark(); // Replaces the README's first block, because the laptop has no internet access.
+    installSpark(); // Replaces the README's first block, because the neighbour has no internet access.
     expect(await followReadme("spark")).toContain("148933 primes below 2000000, counted by 3 executors");
   });
 
   step("a Spark job and a new file survive a power cut of the leading master", async () => {
-    await on.laptop.run(asEtl("mesolite example together; touch busy"));
-    const job = on.laptop.start(
+    await on.neighbour.run(asEtl("mesolite example together; touch busy"));
+    const job = on.neighbour.start(
       asEtl(
         `exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 -c spark.executor.extraJavaOptions=${quickJvm} together/slow-sum.py busy`,
       ),
@@ -90,7 +94,7 @@ export function teams(): void {
     await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));
     await leader.powerOff();
     await poll(() => on.laptop.run(asEtl("mesolite artifact get /data/note -"))).toBe("acknowledged\n");
-    await on.laptop.run("rm busy");
+    await on.neighbour.run("rm busy");
     expect(await job.exited(2 * waitMs), job.output()).toBe(0);
     expect(job.output()).toContain("the sum is 19900\n");
     // Only a driver that has found the new leader can remove its framework there.

@@ -1,9 +1,27 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
+import { publicAddressOf } from "../../support/machines/hosts.ts";
 import { repository } from "../../support/program.ts";
-import { asDeployer, expectMembers, on, poll, printTime, release, runningIds, status, step, warnings } from "../cluster.ts";
+import {
+  addressOf,
+  asAdmin,
+  asDeployer,
+  expectMembers,
+  logIn,
+  loginAt,
+  moveLaptopBehindNat,
+  on,
+  poll,
+  printTime,
+  release,
+  runningIds,
+  status,
+  step,
+  warnings,
+  welcome,
+} from "../cluster.ts";
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
-import { addBatch, databaseGiB, expectEveryRow, expectPrivate, servicesOpenTo, whileOrdering } from "../shop.ts";
+import { addBatch, databaseGiB, expectEveryRow, expectPrivate, servicesOpenTo, sql, whileOrdering } from "../shop.ts";
 import { expectServed, requestsOf, startLoad } from "../web.ts";
 import { deployShop, startThreeMasters } from "./setup.ts";
 
@@ -55,8 +73,21 @@ export function upgrade(): void {
     expect(await servicesOpenTo(on.laptop)).toEqual([]);
   });
 
+  step(
+    "the masters get public addresses, and the logins from the release still work when the laptop moves behind NAT",
+    async () => {
+      await on.laptop.install();
+      for (const { name, ip } of [on.a, on.b, on.c]) await asAdmin(`cluster public-address ${name} ${publicAddressOf(ip)}`);
+      await poll(() => on.c.run("ss -Hltn sport = :8443")).toContain("0.0.0.0:8443");
+      await poll(() => sql("select 1")).toBe("1");
+      moveLaptopBehindNat();
+      expect(await sql("select 1")).toBe("1");
+      welcome.login = loginAt(addressOf("a"));
+      await logIn("admin");
+    },
+  );
+
   step("the upgraded laptop applies the same file, which moves it to the cluster network without a failed request", async () => {
-    await on.laptop.install();
     await poll(warnings).toBe("");
     const load = await startLoad("shop.test", "a", "b", "c");
     try {

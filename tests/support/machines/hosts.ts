@@ -15,7 +15,7 @@ export interface Host {
   setLink(up: boolean): void;
   /**
    * Moves the host behind a router, which takes over its address. It then reaches the others only at `publicAddressOf` theirs, and only
-   * on these TCP ports.
+   * on these TCP ports. As on the internet, a packet to any other place, or to a host that is off, gets no response.
    */
   moveBehindNat(ports: readonly number[]): void;
   /** Replaces the namespace with an empty one, as a reboot does. The MAC address stays the same. */
@@ -67,6 +67,7 @@ export function addHosts(ips: readonly string[]): Hosts {
             nft 'table ip router {
               chain public { type nat hook prerouting priority dstnat; tcp dport { ${ports.join()} } dnat to ip daddr map { ${translations.join()} }; }
               chain private { type filter hook forward priority filter; ct status dnat accept; iifname h${index} drop; }
+              chain silent { type filter hook output priority filter; ip protocol icmp drop; }
               chain source { type nat hook postrouting priority srcnat; ip saddr 198.51.100.7 masquerade; }
             }'`;
           ip("netns", "exec", bridge, "sh", "-ec", router);
