@@ -20,6 +20,7 @@ import {
   removeMachine,
 } from "./machines.ts";
 import type { Refusal } from "./refusal.ts";
+import { restoredState, restoreOn } from "./rejoin.ts";
 import { validateClusterState, validateClusterStateInSteps } from "./validate.ts";
 
 type Change = Result<ClusterState, Refusal>;
@@ -178,4 +179,11 @@ test("no sequence of changes breaks an invariant, reuses a ZooKeeper ID, or lets
     }),
     { numRuns: 50 },
   );
+});
+
+test("a master that restores a backup keeps its public address, which its own settings lack", () => {
+  const backup = joined(first, applicant(2, "master", { publicAddress: "m2.example.com" }));
+  const restored = { state: restoredState(backup, 0), lostMasters: mastersOf(backup) };
+  const { machines } = valueOf(restoreOn(restored, { ...applicant(2), joinedAtMs: 0 }, 0));
+  expect(machines).toMatchObject([{ name: "m2", publicAddress: "m2.example.com" }]);
 });
