@@ -81,7 +81,7 @@ export function restoreOn(
   { id, name, ip, ports, keySha256, joinedAtMs, zookeeperId = 0 }: Omit<MachineRecord, "role" | "state">,
   knownRevision: number,
 ): Change {
-  const { agentId, link } = knownMachines(state).find((one) => one.id === id) ?? {};
+  const { agentId, link, publicAddress } = knownMachines(state).find((one) => one.id === id) ?? {};
   // If the machine was dropped before the backup, its agent may already be drained.
   const wasListed = [...state.machines, ...lostMasters].some((one) => one.id === id);
   const kept = {
@@ -90,7 +90,8 @@ export function restoreOn(
     nextZooKeeperId: Math.max(state.nextZooKeeperId, zookeeperId + 1),
     lostAgentIds: state.lostAgentIds?.filter((lost) => lost !== agentId),
   };
-  return relist(kept, { id, name, ip, ports, keySha256, joinedAtMs, agentId, link, role: "master", state: "member" });
+  const machine = { id, name, ip, publicAddress, ports, keySha256, joinedAtMs, agentId, link };
+  return relist(kept, { ...machine, role: "master", state: "member" });
 }
 
 export interface AgentCondition {
