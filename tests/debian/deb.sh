@@ -105,6 +105,12 @@ stopped_the_command_without_an_agent() {
   test "$(wc -l < /srv/disk/saved)" = 2
 }
 
+serves_the_app_while_docker_hangs() {
+  eventually served_pid
+  test "$(systemctl show --value --property=ActiveState docker)" = activating
+  systemctl is-active mesos_executors.service
+}
+
 serves_the_app_after_a_reboot() {
   fails cmp /proc/sys/kernel/random/boot_id $state/boot_id
   eventually served_pid > $state/pid
@@ -207,6 +213,7 @@ if [ ! -d $state ]; then
   reboot_machine
 elif [ -e $state/shutdown.log ]; then
   step stopped_the_command_without_an_agent
+  step serves_the_app_while_docker_hangs
   finish 0
 fi
 step serves_the_app_after_a_reboot
@@ -218,4 +225,7 @@ step rolls_back_a_broken_package
 step keeps_the_data_after_remove_and_purge
 step returns_after_a_reinstall
 systemctl stop mesolite mesolite@agent
+# Without default dependencies, multi-user.target and so this script do not wait for the unit.
+mkdir -p /etc/systemd/system/docker.service.d
+printf '[Unit]\nDefaultDependencies=no\n[Service]\nExecStartPre=sleep 1d\n' > /etc/systemd/system/docker.service.d/hang.conf
 reboot_machine

@@ -28,7 +28,7 @@ describe("the DNS server", () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv("PATH", dir).stubEnv("NOTIFY_SOCKET", `${dir}/notified`);
     await testServer({ master: (await fakeMaster(undefined)).address });
-    expect(readFileSync(`${dir}/notified`, "utf8")).toBe("--ready\n");
+    expect(readFileSync(`${dir}/notified`, "utf8")).toBe("READY=1\n");
   });
 
   it("returns SERVFAIL until a master leads, and then follows its events with one subscription", async () => {

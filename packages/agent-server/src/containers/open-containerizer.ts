@@ -254,9 +254,9 @@ function dockerConfigOf(text: string): DockerConfig {
 /** Returns the cgroups that tasks and the log writer join, so that they survive a restart of the agent's systemd unit. */
 function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): readonly string[] {
   if (systemdRuntimeDir === undefined) return [];
-  // After a boot, systemd waits up to 90 seconds for a disk, and as long for its mount.
+  // After a boot, systemd waits up to 90 seconds for a missing disk.
   const systemctl = (args: readonly string[]): void =>
-    void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 200_000 });
+    void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 120_000 });
   const joined = executorsSlice({
     runtimeDirectory: systemdRuntimeDir,
     hierarchy: isolation.hierarchy,

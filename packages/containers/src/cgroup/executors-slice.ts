@@ -39,7 +39,12 @@ export function executorsSlice({ runtimeDirectory, hierarchy, root, systemctl }:
     // With cgroup v2, a task that has a cgroup of its own has left the slice. The host's root cgroup has other processes too.
     writeTasksUnit(runtimeDirectory, /[^/.]/.test(root) ? [...slices, `${hierarchy}/${root}`] : slices);
     systemctl(["daemon-reload"]);
-    systemctl(["start", sliceName, tasksUnit]);
+    try {
+      systemctl(["start", sliceName, tasksUnit]);
+    } catch {
+      // An earlier unit hangs in its start, and Docker's has no time limit. The order at a shutdown still applies.
+      systemctl(["start", "--job-mode=ignore-dependencies", sliceName, tasksUnit]);
+    }
     return ok(slices.map(joinable));
   } catch (error) {
     return err(errorMessage(error).trim());

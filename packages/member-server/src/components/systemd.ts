@@ -107,7 +107,7 @@ const settings: Readonly<Record<ComponentName | "member", { title: string; after
   // shutdown, the agent asks systemd for the time that its tasks need.
   agent: {
     title: "agent",
-    after: `docker.service ${unitOf("dns")}`,
+    after: unitOf("dns"), // The agent waits for Docker itself, with a time limit.
     service: ["KillMode=process", "OOMPolicy=continue", "TasksMax=infinity", "NotifyAccess=all", proxyVariables],
   },
 };
