@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { startForwardProxy } from "../../../../tests/support/forward-proxy.ts";
 import { serve } from "../../test/serve.ts";
 import { verifyLogin } from "./verify-login.ts";
 
@@ -13,4 +14,15 @@ test.each([
   });
   const verdicts = await Promise.all(["right", "wrong"].map((password) => verifyLogin(new URL(address).host, "ann", password)));
   expect(verdicts.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+test("the check goes through https_proxy", async () => {
+  const proxy = await startForwardProxy();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("https_proxy", proxy.url).stubEnv("no_proxy", "none.test");
+  expect(await verifyLogin("registry.invalid", "ann", "right")).toEqual({
+    kind: "unknown",
+    reason: expect.stringContaining("403"),
+  });
+  expect([...proxy.targets]).toEqual(["registry.invalid:443"]);
 });
