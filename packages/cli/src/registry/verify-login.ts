@@ -1,5 +1,8 @@
 /** Checks a password against a registry, with basic authentication or at the token server that the registry names. */
+import { get as getPlainly } from "node:http";
+import { get as getSecurely } from "node:https";
 import { dockerHub } from "@mesolite/base";
+import { environmentProxy, throughProxy } from "@mesolite/net/proxies";
 
 export type Verdict = { readonly kind: "accepted" | "rejected" } | { readonly kind: "unknown"; readonly reason: string };
 
@@ -7,11 +10,18 @@ const timeoutMs = 10_000;
 
 export async function verifyLogin(registry: string, username: string, password: string): Promise<Verdict> {
   const signal = AbortSignal.timeout(timeoutMs);
-  // Unlike the cluster's clients, `fetch` trusts the public certificate authorities.
-  const get = async (url: URL, headers = {}): Promise<Response> => {
-    const response = await fetch(url, { headers, signal, redirect: "manual" });
-    await response.body?.cancel();
-    return response;
+  // Unlike the cluster's clients, these requests trust the public certificate authorities.
+  const get = async (url: URL, headers = {}): Promise<{ status: number | undefined; challenge: string }> => {
+    const isSecure = url.protocol === "https:";
+    const proxy = isSecure && environmentProxy(url);
+    const route = proxy ? await throughProxy(proxy, url, signal) : { agent: false };
+    const options = { ...route, headers: { "User-Agent": "mesolite", ...headers }, signal };
+    return new Promise((resolve, reject) => {
+      (isSecure ? getSecurely : getPlainly)(url, options, (response) => {
+        resolve({ status: response.statusCode, challenge: response.headers["www-authenticate"] ?? "" });
+        response.destroy();
+      }).on("error", reject);
+    });
   };
   try {
     let url = new URL(`https://${registry === dockerHub ? "registry-1.docker.io" : registry}/v2/`);
@@ -22,7 +32,7 @@ export async function verifyLogin(registry: string, username: string, password: 
       return get(url);
     });
     if (first.status !== 401) return { kind: "unknown", reason: `it returned ${first.status} instead of asking for a password` };
-    const challenge = first.headers.get("www-authenticate") ?? "";
+    const { challenge } = first;
     if (/^bearer /i.test(challenge)) {
       url = new URL(/\brealm="([^"]*)"/.exec(challenge)?.[1] ?? "");
       url.searchParams.set("service", /\bservice="([^"]*)"/.exec(challenge)?.[1] ?? "");
@@ -34,8 +44,8 @@ export async function verifyLogin(registry: string, username: string, password: 
     if (status === 200) return { kind: "accepted" };
     return status === 401 || status === 403 ? { kind: "rejected" } : { kind: "unknown", reason: `it returned ${status}` };
   } catch (error) {
-    const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
-    return { kind: "unknown", reason: cause?.code ?? message };
+    const { message, code } = error as NodeJS.ErrnoException;
+    return { kind: "unknown", reason: signal.aborted ? "it timed out" : (code ?? message) };
   }
 }
 
