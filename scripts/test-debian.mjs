@@ -1,6 +1,6 @@
 // npm run test:debian: tests the packages on Debian 12 and 13 with systemd, in virtual machines without a network. A `deb` machine
 // has no Node.js, and runs tests/debian/deb.sh. A `v2` or `v1` machine has that cgroup version and the npm package, and runs every
-// file in tests/debian/checks.
+// file in tests/debian/checks. The `suite` machine runs the Vitest files that depend on the cgroup version, with cgroup v2.
 //
 //   npm run test:debian                     all machines
 //   npm run test:debian -- 13 deb           only the .deb, and only on Debian 13
@@ -35,7 +35,7 @@ const versions = { v2: "", v1: "systemd.unified_cgroup_hierarchy=0 systemd.legac
 /** Debian 13 has no cgroup v1, and its docker.io only recommends the client. */
 const releases = {
   12: { suite: "bookworm", kinds: ["deb", "v2", "v1"], dockerClient: [] },
-  13: { suite: "trixie", kinds: ["deb", "v2"], dockerClient: ["docker-cli", "docker-buildx"] },
+  13: { suite: "trixie", kinds: ["deb", "v2", "suite"], dockerClient: ["docker-cli", "docker-buildx"] },
 };
 /** The time limit for one virtual machine. */
 const maxMinutes = 60;
@@ -43,7 +43,7 @@ const maxMinutes = 60;
 const measures = process.argv.includes("--measure");
 const onlyPrepares = process.argv.includes("--prepare");
 const wanted = process.argv.slice(2).filter((argument) => !["--measure", "--prepare"].includes(argument));
-const allKinds = ["deb", ...Object.keys(versions)];
+const allKinds = ["deb", ...Object.keys(versions), "suite"];
 const named = wanted.filter((one) => !allKinds.includes(one) && !(one in releases));
 const kinds = selectedFrom(allKinds) ?? (measures || named.length > 0 ? Object.keys(versions) : allKinds);
 const booted = (selectedFrom(Object.keys(releases)) ?? Object.keys(releases)).flatMap((release) =>
@@ -63,7 +63,7 @@ if (booted.length === 0) {
   console.error(`No machine matches "${wanted.join(" ")}".`);
   end({ passed: 0, failed: 1, skipped: 0 });
 }
-if (checks.length === 0 && !measures) {
+if (checks.length === 0 && !measures && kinds.some((kind) => kind in versions)) {
   console.error(`No file of tests/debian/checks has ${named.join(" or ")} in its name.`);
   end({ passed: 0, failed: 1, skipped: 0 });
 }
@@ -78,7 +78,7 @@ ensureInstalled();
 ensureBuilt();
 const total = { passed: 0, failed: 0, skipped: 0 };
 for (const [index, machine] of booted.entries()) {
-  const write = machine.kind === "deb" ? writeDebScenario : measures ? writeBenchmark : writeChecks;
+  const write = { deb: writeDebScenario, suite: writeSuite }[machine.kind] ?? (measures ? writeBenchmark : writeChecks);
   const counts = await boot(machine, bases[index], ensureTestDisk(write));
   for (const key of Object.keys(total)) total[key] += counts[key];
 }
@@ -90,7 +90,7 @@ function selectedFrom(names) {
 }
 
 function titleOf({ release, kind }) {
-  return `Debian ${release} with ${kind === "deb" ? "the .deb" : `cgroup ${kind}`}`;
+  return `Debian ${release} with ${{ deb: "the .deb", suite: "the test suite" }[kind] ?? `cgroup ${kind}`}`;
 }
 
 function whatIsMissing() {
@@ -147,7 +147,7 @@ function ensureTestDisk(write) {
   if (existsSync(disk)) return disk;
   mkdirSync(content);
   write(content);
-  execFileSync("mkfs.ext4", ["-q", "-d", content, disk, "512M"], { stdio: ["ignore", "ignore", "inherit"] });
+  execFileSync("mkfs.ext4", ["-q", "-d", content, disk, "2G"], { stdio: ["ignore", "ignore", "inherit"] });
   return disk;
 }
 
@@ -195,6 +195,18 @@ function writeBenchmark(content) {
   writeFileSync(join(content, "start.sh"), `#!/bin/sh\nexec node /mnt/package/bench/neighbours.mjs ${words}\n`, { mode: 0o755 });
 }
 
+/** Adds the built checkout to the disk. */
+function writeSuite(content) {
+  cpSync(join(source, "suite.sh"), join(content, "start.sh"));
+  mkdirSync(join(content, "checkout"));
+  const entries = readdirSync(root).filter((name) => ![".git", "release"].includes(name));
+  execFileSync("cp", ["-a", ...entries, join(content, "checkout")], { cwd: root });
+  // tests/network needs net_cls, which only cgroup v1 has.
+  const patterns = ["*.cgroup.test.ts", "tests/support/machines/*.test.ts", ":!tests/network"];
+  const filters = named.length > 0 ? named.join("\n") : execFileSync("git", ["ls-files", ...patterns], { cwd: root });
+  writeFileSync(join(content, "filters"), filters);
+}
+
 function writeTwoVersions(content) {
   const unpacked = mkdtempSync(join(workDir, "later-"));
   writeNpmPackage(content, unpacked);
@@ -218,10 +230,13 @@ async function boot({ release, kind }, base, disk) {
   const fast = "mitigations=off init_on_alloc=0 norandmaps";
   const kernel = `${fast} root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[kind] ?? ""}`;
   const drive = (file, more) => ["-drive", `file=${file},format=raw,if=virtio,${more}`];
+  // The suite's timeouts are meant for a real CPU, so its clock counts instructions: one nanosecond for each.
+  const cpus = kind === "suite" ? ["-accel", "tcg", "-icount", "shift=0"] : ["-accel", "tcg,thread=multi", "-smp", "2"];
   const machine = spawn(
     "qemu-system-x86_64",
     [
-      ...["-accel", "tcg,thread=multi", "-cpu", "Westmere", "-smp", "2", "-m", "3G", "-nodefaults", "-display", "none"],
+      ...cpus,
+      ...["-cpu", "Westmere", "-m", "3G", "-nodefaults", "-display", "none"],
       ...(kind === "deb" ? [] : ["-no-reboot"]),
       ...["-kernel", join(base, "vmlinuz"), "-initrd", join(base, "initrd"), "-append", kernel],
       ...drive(join(base, "disk"), "snapshot=on,cache=unsafe"),

@@ -17,7 +17,7 @@ let cluster: ExampleCluster;
 let hasServers = false;
 
 beforeEach(async (context) => {
-  need(context, "netns", "zookeeper", "ufw", "maven", "mpi", "jdk", "pip", "cgroupV1");
+  need(context, "netns", "zookeeper", "ufw", "maven", "mpi", "jdk", "pip", "cgroups");
   installSpark();
   cluster = await (opened ??= openExampleCluster("together", { network: openSearchNetwork() }));
   [servers = "", giveWay = "", benefit = "", isolation = "", cleanup = ""] = cluster.commands;

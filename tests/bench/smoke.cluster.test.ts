@@ -10,7 +10,7 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
   "large-cluster": ["zookeeper", "cgroupV1", "netns"],
   million: ["zookeeper"],
-  neighbours: ["root", "cgroupV1"],
+  neighbours: ["root", "cgroups"],
   network: ["docker", "zookeeper", "cgroupV1", "netns", "wireguard", "iperf3"],
   peers: ["docker", "zookeeper", "cgroupV1", "netns", "busybox"],
   registry: ["zookeeper"],

@@ -94,7 +94,7 @@ async function expectWebManaged(a: TestMachine): Promise<void> {
 }
 
 test("root's running `up` is adopted, grows and reboots", slow, async (context) => {
-  need(context, "root", "netns", "cgroupV1", "docker", "zookeeper", "wireguard", "busybox");
+  need(context, "root", "netns", "cgroups", "docker", "zookeeper", "wireguard", "busybox");
   const { a, b } = await openMachines();
   await a.install();
   importImage(await a.startEngine(), "box", { programs: ["/bin/busybox", "/bin/sh"] });
@@ -138,7 +138,7 @@ test("root's running `up` is adopted, grows and reboots", slow, async (context) 
 });
 
 test("a user's stopped `up` of the last release, with an idle second agent, is adopted only by name", slow, async (context) => {
-  need(context, "root", "netns", "cgroupV1", "zookeeper");
+  need(context, "root", "netns", "cgroups", "zookeeper");
   const { a, b } = await openMachines();
   await a.install(release);
   await a.run("useradd ann; chown -R ann .");
@@ -182,7 +182,7 @@ test("a user's stopped `up` of the last release, with an idle second agent, is a
 });
 
 test("the `up` of a user who may not become root is adopted with the commands that `init` prints", slow, async (context) => {
-  need(context, "root", "netns", "cgroupV1", "zookeeper");
+  need(context, "root", "netns", "cgroups", "zookeeper");
   const { a } = await openMachines();
   await a.install();
   await a.run("useradd ann; chown -R ann .");
@@ -203,7 +203,7 @@ test("the `up` of a user who may not become root is adopted with the commands th
 });
 
 test("hand-started daemons and their tasks can be stopped with the commands that `init` prints", slow, async (context) => {
-  need(context, "root", "netns", "cgroupV1", "zookeeper");
+  need(context, "root", "netns", "cgroups", "zookeeper");
   const { a } = await openMachines();
   await a.install();
   const master = `--master=${a.ip}:5050`;

@@ -7,6 +7,7 @@ import { afterAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
+import { cgroupPath, cgroupVersion } from "../support/cgroups.ts";
 import { need } from "../support/needs.ts";
 
 let cluster: TestCluster | undefined;
@@ -26,7 +27,7 @@ async function running(): Promise<{ cluster: TestCluster; framework: TestFramewo
 }
 
 test("a task that exceeds its memory limit is killed, and its status gives the reason", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const { framework } = await running();
   // tail buffers the whole of an endless line. The limit is 64 MB plus the 32 MB that Mesos adds for the command executor.
   const id = await framework.launch({ name: "hog", command: "tail /dev/zero", memMiB: 64 });
@@ -42,7 +43,7 @@ interface Usage {
 }
 
 test("two busy tasks share one core in proportion to their cpus", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const { cluster, framework } = await running();
   // Pin both tasks to the same core, so that they compete on a machine of any size.
   const command = "exec taskset -c 0 sh -c 'while :; do :; done'";
@@ -69,7 +70,7 @@ test("two busy tasks share one core in proportion to their cpus", async (context
 });
 
 test("the agent reports its isolators, its master and the sandboxes that it serves", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const { cluster, framework } = await running();
   const id = await framework.launch({ name: "shown", command: "exec sleep 1000" });
   await framework.reaches(id, "TASK_RUNNING");
@@ -85,7 +86,7 @@ test("the agent reports its isolators, its master and the sandboxes that it serv
 });
 
 test("an idle task's CPUs run a revocable task at low priority, which is evicted when the owner gets busy", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const { cluster, framework } = await running();
   const trigger = `${cluster.directory}/busy`;
   const spin = "for i in $(seq 8); do (while :; do :; done) & done; wait";
@@ -96,10 +97,10 @@ test("an idle task's CPUs run a revocable task at low priority, which is evicted
   });
   const borrower = await framework.launch({ name: "borrower", command: "exec sleep 1000", cpus: 5, revocable: true });
   const { container_status } = await framework.reaches(borrower, "TASK_RUNNING");
-  const cgroup = `/sys/fs/cgroup/cpu/mesos/${container_status?.container_id?.value}`;
-  expect(["cpu.shares", "cpu.cfs_quota_us"].map((file) => Number(readFileSync(`${cgroup}/${file}`, "utf8")))).toEqual([
-    50, 500_000,
-  ]);
+  const cgroup = cgroupPath("cpu", `mesos/${container_status?.container_id?.value}`);
+  const limits = { 1: { "cpu.shares": 50, "cpu.cfs_quota_us": 500_000 }, 2: { "cpu.weight": 5, "cpu.max": "500000 100000" } };
+  for (const [file, value] of Object.entries(limits[cgroupVersion]))
+    expect(readFileSync(`${cgroup}/${file}`, "utf8")).toBe(`${value}\n`);
   for (const [address, prefix] of [
     [cluster.masterAddress, "master"],
     [cluster.agentAddress, "slave"],

@@ -39,7 +39,7 @@ const misbehaving = {
 } as const;
 
 test("a web server passes every health check while each noisy neighbour is throttled or killed", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const flags = [`--isolation=${isolation}`, "--enforce_container_disk_quota", "--cgroups_pids_limit=60"];
   cluster = await startCluster("neighbours", flags);
   const known = (framework = await TestFramework.start(cluster.masterAddress, "neighbours"));

@@ -166,7 +166,7 @@ test("a client can write to a standalone container's terminal and follow its out
 });
 
 test("a container that exceeds its memory limit is killed, and its termination gives the reason", async (context) => {
-  need(context, "root", "cgroupV1");
+  need(context, "root", "cgroups");
   const container_id = await launch("exec tail /dev/zero", { resources: [scalar("mem", 32)] });
   expect(await waitForExit(container_id)).toMatchObject({ exit_status: 9, reason: "REASON_CONTAINER_LIMITATION_MEMORY" });
 });

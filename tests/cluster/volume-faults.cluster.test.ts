@@ -11,7 +11,7 @@ import { scratchDir } from "../support/scratch.ts";
 const names = ["m1", "m2", "rescue", "storage", "laptop"] as const;
 type Name = (typeof names)[number];
 
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "zookeeper", "restic", "micromamba", "python3");
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", "zookeeper", "restic", "micromamba", "python3");
 const on = {} as Record<Name, TestMachine>;
 const directory = "/run/nfs/backups";
 let scratch: ReturnType<typeof scratchDir> | undefined;

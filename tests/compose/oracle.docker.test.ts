@@ -11,7 +11,7 @@ import { projects } from "./projects.ts";
 
 const names = ["a", "b", "laptop", "oracle"] as const;
 const programs = ["postgresql", "redis", "nginx", "prometheus", "busybox", "dnsmasq", "dig", "zookeeper", "wireguard"] as const;
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "docker", "micromamba", ...programs);
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", "docker", "micromamba", ...programs);
 let scratch: ReturnType<typeof scratchDir> | undefined;
 let machines: TestMachines<(typeof names)[number]>;
 

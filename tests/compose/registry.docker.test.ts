@@ -26,7 +26,7 @@ test(
   "a team logs in once, and each release keeps its digest",
   { tags: ["slow"], retry: 0, timeout: 600_000 },
   async (context) => {
-    need(context, "root", "netns", "cgroupV1", "docker", "zookeeper", "wireguard", "registry");
+    need(context, "root", "netns", "cgroups", "docker", "zookeeper", "wireguard", "registry");
     const scratch = scratchDir("registry");
     onTestFinished(scratch.remove);
     const machines = await openTestMachines({ directory: scratch.path, names: ["a"] });

@@ -32,7 +32,7 @@ let scratch: ReturnType<typeof scratchDir> | undefined;
 let machines: TestMachines<"m1" | "w1" | "laptop">;
 
 const programs = ["docker", "zookeeper", "curlAndJq", "dig", "postgresql", "redis", "nginx", "wireguard", "busybox"] as const;
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs);
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", ...programs);
 
 async function provision(machine: TestMachine, ip: string): Promise<void> {
   await machine.powerOff();

@@ -14,7 +14,7 @@ import { installSpark, sparkHome } from "./spark.ts";
 
 const waitMs = 240_000;
 vi.setConfig({ testTimeout: 4 * waitMs });
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "zookeeper", "jdk", "pip", "micromamba");
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", "zookeeper", "jdk", "pip", "micromamba");
 const scratch = scratchDir("frameworks");
 const shared = join(scratch.path, "shared");
 let machines: TestMachines<"a" | "b" | "c" | "laptop">;

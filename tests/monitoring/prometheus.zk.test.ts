@@ -35,7 +35,7 @@ test(
   "Prometheus finds and scrapes every daemon with a viewer's password",
   { tags: ["slow"], timeout: 400_000 },
   async (context) => {
-    need(context, "root", "netns", "cgroupV1", "zookeeper", "curlAndJq", "prometheus");
+    need(context, "root", "netns", "cgroups", "zookeeper", "curlAndJq", "prometheus");
     const scratch = scratchDir("prometheus");
     onTestFinished(() => scratch.remove());
     const machines = await openTestMachines({ directory: scratch.path, names: ["a", "b"] });

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { accessSync, constants, existsSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, type TestContext } from "vitest";
+import { cgroupPath } from "./cgroups.ts";
 
 /** The socket of the host's Docker Engine. Tests that need to stop an engine or saturate its network start a private one. */
 export const engineSocket = "/var/run/docker.sock";
@@ -21,6 +22,8 @@ const missing = {
       : `needs a Docker Engine that listens on ${engineSocket} (scripts/setup-debian.sh starts one)`),
   podman: () => needDocker() ?? (existsSync("/usr/bin/podman") ? undefined : "needs Podman (package podman)"),
   chromium: () => (existsSync("/usr/bin/chromium") ? undefined : "needs /usr/bin/chromium (package chromium)"),
+  cgroups: () =>
+    ["cpu", "memory"].every((name) => writable(cgroupPath(name, "cgroup.procs"))) ? undefined : "needs writable cgroups",
   cgroupV1: () =>
     writable("/sys/fs/cgroup/memory") && writable("/sys/fs/cgroup/cpu")
       ? undefined

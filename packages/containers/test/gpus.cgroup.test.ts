@@ -2,6 +2,7 @@
 import { closeSync, openSync } from "node:fs";
 import type { ContainerSpec } from "@mesolite/base";
 import { expect, test } from "vitest";
+import { cgroupVersion } from "../../../tests/support/cgroups.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import { type StandInGpus, standInGpus } from "../../../tests/support/stand-in-gpus.ts";
 import { selectCgroups } from "../src/cgroup/select-cgroups.ts";
@@ -12,7 +13,7 @@ import { runToExit } from "./run-to-exit.ts";
 const root = "mesolite-test-gpus";
 let gpus: StandInGpus;
 
-const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
 beforeAll(() => void (gpus = standInGpus()));
 afterAll(() => {
   gpus.remove();
@@ -28,7 +29,10 @@ function isolator() {
   return gpuIsolator({ devices, canDeny: true });
 }
 
-test.each(["cgroup", "mount"])("access is enforced by %s, and can be changed after an agent restart", async (method) => {
+// cgroup v2 has no devices controller.
+const methods = cgroupVersion === 2 ? ["mount"] : ["cgroup", "mount"];
+
+test.each(methods)("access is enforced by %s, and can be changed after an agent restart", async (method) => {
   const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root }, method === "cgroup" ? ["devices"] : []);
   if (!selected.ok) throw new Error(selected.error);
   const world = processWorld({ cgroups: selected.value, switchUser: false });

@@ -17,13 +17,13 @@ let containerizer: Containerizer;
 const exits = new Map<string, ContainerExited>();
 const throttled: ContainerThrottled[] = [];
 
-const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
 beforeAll(async () => {
   const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root }, ["pids", "blkio"]);
   if (!selected.ok) throw new Error(selected.error);
   cgroups = selected.value;
   disk = new DiskWatch({ intervalMs: 1000, enforce: true, log: () => {} });
-  world = processWorld({ cgroups, disk, isolation: "cgroups/pids,cgroups/blkio,disk/du", pidsLimit: 30 });
+  world = processWorld({ cgroups, disk, isolation: "cgroups/pids,cgroups/blkio,disk/du", pidsLimit: 30 }, "/var/tmp");
   await restart([]);
 });
 

@@ -14,7 +14,7 @@ let world: ProcessWorld;
 let containerizer: Containerizer;
 const exits = new Map<string, ContainerExited>();
 
-const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
 beforeAll(async () => {
   const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root });
   if (!selected.ok) throw new Error(selected.error);

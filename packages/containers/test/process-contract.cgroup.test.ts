@@ -17,7 +17,7 @@ describe.each([
   ["cgroups", realCgroups],
 ])("process containerizer with %s", (_name, cgroups) => {
   let world: ProcessWorld;
-  const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+  const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
   beforeAll(() => {
     world = processWorld({ cgroups: cgroups() });
   });

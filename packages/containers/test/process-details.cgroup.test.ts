@@ -16,6 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { cgroupPath } from "../../../tests/support/cgroups.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { ContainerSpec, Exit, Limitation } from "@mesolite/base";
 import type { Cgroups } from "../src/cgroup/cgroups.ts";
@@ -28,10 +29,10 @@ const root = "mesolite-test-details";
 let cgroups: Cgroups;
 let world: ProcessWorld;
 let containerizer: ProcessContainerizer;
-const cgroupDirectories = ["cpu", "cpuacct", "memory", "freezer"].map((name) => `/sys/fs/cgroup/${name}/${root}`);
+const cgroupDirectories = [...new Set(["cpu", "cpuacct", "memory", "freezer"].map((name) => cgroupPath(name, root)))];
 const exits = new Map<string, { exit: Exit; limitation?: Limitation }>();
 
-const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
 beforeAll(async () => {
   const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root });
   if (!selected.ok) throw new Error(selected.error);

@@ -24,8 +24,9 @@ export interface ProcessWorld extends ContractHarness {
   remove(): void;
 }
 
-export function processWorld(overrides: Partial<ProcessWorldOptions> = {}): ProcessWorld {
-  const directory = mkdtempSync(join(tmpdir(), "mesolite-containers-"));
+/** @param parent the default may be a tmpfs, which has no disk I/O and no page cache to reclaim */
+export function processWorld(overrides: Partial<ProcessWorldOptions> = {}, parent = tmpdir()): ProcessWorld {
+  const directory = mkdtempSync(join(parent, "mesolite-containers-"));
   const log: string[] = [];
   const options: ProcessWorldOptions = {
     runtimeDir: join(directory, "run"),

@@ -17,7 +17,7 @@ let world: ProcessWorld;
 let containerizer: ProcessContainerizer;
 let task: ContainerSpec;
 
-const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
+const { beforeAll, afterAll } = onMachineWith("root", "cgroups");
 beforeAll(async () => {
   const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root });
   if (!selected.ok) throw new Error(selected.error);
@@ -69,7 +69,7 @@ test("runs a command in the container's sandbox and cgroups, with its streams an
   const { stdout, stderr, status } = await readAll(session);
   expect([stderr, status]).toEqual(["it's\n", "7"]);
   expect(stdout.startsWith(`${task.sandboxDir}\ntyped`)).toBe(true);
-  expect(stdout).toContain(`memory:/${root}/${task.containerId}`);
+  expect(stdout).toContain(`${cgroups.version === 2 ? "0:" : "memory"}:/${root}/${task.containerId}`);
 });
 
 test("a session runs as the container's user or the requested one, and can reopen its streams", async () => {

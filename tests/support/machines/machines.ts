@@ -105,11 +105,11 @@ export class Machine {
     });
   }
 
-  /** Limits all processes and their page cache, without swap, and shows that size in /proc/meminfo. Needs cgroup v1, and ends at `powerOff`. */
+  /** Limits all processes and their page cache, without swap, and shows that size in /proc/meminfo. It ends at `powerOff`. */
   limitMemory(mib: number): void {
     const [program, ...args] = this.prefix;
-    const lines = `echo ${mib}M > /sys/fs/cgroup/memory/memory.limit_in_bytes; echo 0 > /sys/fs/cgroup/memory/memory.swappiness
-      sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\1${mib * 1024}/' /proc/meminfo > /run/meminfo; mount --bind /run/meminfo /proc/meminfo`;
+    this.#running?.cgroups.limitMemory(mib);
+    const lines = `sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\1${mib * 1024}/' /proc/meminfo > /run/meminfo; mount --bind /run/meminfo /proc/meminfo`;
     execFileSync(program, [...args, "/bin/sh", "-ec", lines]);
   }
 
@@ -125,10 +125,11 @@ export class Machine {
     const cgroups = addMachineCgroups(this.host.netns);
     const unshare = "unshare --mount --uts --ipc --cgroup --pid --kill-child --mount-proc";
     // The machine stops if the test process dies.
-    const lines = `${cgroups.enter}\nexec setpriv --pdeathsig KILL ${this.host.prefix.join(" ")} ${unshare} sh -ec "$0"`;
+    const lines = `${cgroups.enterRoots}\nexec setpriv --pdeathsig KILL ${this.host.prefix.join(" ")} ${unshare} sh -ec "$0"`;
     const holder = start("/bin/sh", ["-ec", lines, bootScript(this.#spec, cgroups)], { cwd: this.root, isWrapper: true });
     this.#running = { holder, cgroups };
     await holder.waitForOutput("booted", 60_000);
+    cgroups.delegate();
     this.#running.initPid = childrenOf(holder.pid)[0];
   }
 
@@ -140,8 +141,7 @@ export class Machine {
     this.setLink(false);
     if (hasDisk) execFileSync("perl", ["-e", shutDownFileSystem, this.pathOf(dataPath)]);
     this.#running = undefined;
-    await holder.stop("SIGKILL");
-    await cgroups.remove();
+    await Promise.all([holder.stop("SIGKILL"), cgroups.remove()]);
     const isDetached = (): boolean => execFileSync("losetup", ["--associated", `${this.root}/disk`]).length === 0;
     if (hasDisk) await eventually(`the disk of ${this.name} is detached`, isDetached);
   }
