@@ -22,7 +22,11 @@ import { addNetns } from "../support/machines/netns.ts";
 import { engineSocket, need } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 
-const engines = { docker: startPrivateDockerd, podman: startPrivatePodman };
+const engines = {
+  docker: startPrivateDockerd,
+  podman: startPrivatePodman,
+  current: (options) => startPrivateDockerd({ ...options, isCurrent: true }),
+};
 
 /** The users `a` and `b` deploy in the teams of the same names. */
 async function startStore() {
@@ -92,8 +96,17 @@ test("a definition pins its tag, and another team has no access", async () => {
   expect(attempts.map(({ status }) => status)).toEqual([409, 403, 403, 403, 403, 403]);
 });
 
-test.for(Object.keys(engines))("%s downloads each layer once, and gives an image only to its team", async (kind, context) => {
+test.for(["docker", "podman"])("%s downloads each layer once, and gives an image only to its team", (kind, context) => {
   need(context, "netns", kind);
+  return checkLoading(kind);
+});
+
+test("the containerd store downloads each layer once, and gives an image only to its team", { tags: ["slow"] }, (context) => {
+  need(context, "netns", "docker", "micromamba", "dpkg");
+  return checkLoading("current");
+});
+
+async function checkLoading(kind) {
   const netns = addNetns();
   onTestFinished(() => netns.remove());
   const { socket, stop } = await engines[kind]({ netns: netns.name });
@@ -128,7 +141,7 @@ test.for(Object.keys(engines))("%s downloads each layer once, and gives an image
   const container = docker(socket, "create", "--pull=never", tagOf(second), "/none");
   for (const file of ["base", "lib", "two"]) expect(docker(socket, "cp", `${container}:/${file}`, "-")).toContain("data");
   expect(await load(first)).toEqual({ ok: false, error: expect.stringContaining("mesolite image push") });
-});
+}
 
 test("a team needs its own password for an image that another team has pulled", async (context) => {
   need(context, "docker");

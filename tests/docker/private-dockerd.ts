@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { containerdStoreFlag, currentDockerPrograms } from "./current-docker.ts";
 import { dockerProgram } from "./image.ts";
 import { netnsPrefix } from "../support/machines/netns.ts";
 
@@ -24,6 +25,8 @@ export interface PrivateDockerdOptions {
   readonly netns: string;
   /** A command prefix that enters this network namespace and also other namespaces, such as the mounts of a machine. */
   readonly prefix?: readonly string[];
+  /** Uses a current Docker with the containerd image store. */
+  readonly isCurrent?: boolean;
 }
 
 const startTimeoutMs = 30_000;
@@ -49,7 +52,10 @@ export async function startPrivateDockerd(options: PrivateDockerdOptions): Promi
     "--cgroup-parent",
     `/mlt-${directory.slice(-6)}`,
   ];
-  const command = [...(options.prefix ?? netnsPrefix(options.netns)), dockerd, ...args];
+  const program = options.isCurrent
+    ? ["env", `PATH=${currentDockerPrograms()}:/usr/sbin:/usr/bin`, "dockerd", containerdStoreFlag]
+    : [dockerd];
+  const command = [...(options.prefix ?? netnsPrefix(options.netns)), ...program, ...args];
   let child = spawnLogged(command, directory);
   const engine: PrivateDockerd = {
     socket,

@@ -92,8 +92,8 @@ export class TestMachine extends Machine {
   }
 
   /** Starts a Docker Engine, and returns the path of its socket for the test process. */
-  async startEngine(): Promise<string> {
-    await this.start("exec dockerd --storage-driver overlay2").waitForOutput("API listen on", commandTimeoutMs);
+  async startEngine(flags = "--storage-driver overlay2"): Promise<string> {
+    await this.start(`exec dockerd ${flags}`).waitForOutput("API listen on", commandTimeoutMs);
     return this.pathOf("/run/docker.sock");
   }
 
