@@ -18,8 +18,7 @@ export interface LocalImage {
   readonly id: string;
   readonly platform: string;
   readonly diffIds: readonly string[];
-  /** False if the image may be from a registry. */
-  readonly isBuiltHere: boolean;
+  readonly repoDigests: readonly string[];
 }
 
 export const noEngineText = "neither docker nor podman is installed and running on this computer";
@@ -106,7 +105,7 @@ export async function inspectLocal({ program }: LocalEngine, name: string): Prom
       id: `sha256:${bareHash(found.Id)}`,
       platform: `${found.Os}/${found.Architecture}`,
       diffIds: found.RootFS?.Layers?.map(bareHash) ?? [],
-      isBuiltHere: (found.RepoDigests ?? []).every((digest) => digest.startsWith("localhost/")),
+      repoDigests: found.RepoDigests ?? [],
     }
   );
 }

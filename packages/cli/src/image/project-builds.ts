@@ -6,6 +6,7 @@ import { problemLine, type ServiceBuild, type ServiceImage } from "@mesolite/com
 import { CommandError } from "../report.ts";
 import { terminalText, writeErr } from "../terminal/print.ts";
 import { buildCommand, type Builder, builderOf } from "./build-command.ts";
+import { localBuildId } from "./local-build-id.ts";
 import { basePlatform, inspectLocal, type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
 import { baseImagesOf, dockerfilePath, sourceHash } from "./source-hash.ts";
 
@@ -86,7 +87,8 @@ export class ProjectBuilds {
       const names = baseImagesOf(image.build).filter((base) => ![image, ...needed].some(({ name }) => isSameName(name, base)));
       const bases = engine ? await Promise.all(names.map((name) => inspectLocal(engine, name))) : [];
       // A registry's image is left out, because another computer may not have pulled it yet.
-      const ids = bases.flatMap((base) => (base?.isBuiltHere ? base.id : []));
+      const found = await Promise.all(bases.map(async (base) => engine && base && localBuildId(engine, base)));
+      const ids = found.filter((id) => id !== undefined);
       const hash = sources.includes(undefined)
         ? undefined
         : await sourceHash(image.build, [this.platformsOf(image), sources, ids]);

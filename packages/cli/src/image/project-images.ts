@@ -8,6 +8,7 @@ import { withProgress } from "../terminal/progress.ts";
 import type { ImageOptions } from "./image-options.ts";
 import { platformProblem } from "./images.ts";
 import { inspectKept, isKept, isPinOf, keepImage } from "./keep-image.ts";
+import { localBuildId } from "./local-build-id.ts";
 import { findEngine, inspectLocal, type LocalEngine, type LocalImage, noEngineText } from "./local-engine.ts";
 import { type Inspect, pinImage, type PinnedImage } from "./pin-image.ts";
 import { type BuiltService, hasBuild, imageError, isSameName, memoized, missingSource, ProjectBuilds } from "./project-builds.ts";
@@ -231,8 +232,10 @@ class ImageChooser {
     if ([found, ...copies].some(({ id }) => id === local.id))
       return this.#shouldUnify(appId, pin) ? copy(image, local, target) : pin;
     if (policy === "never") return copy(image, local, target);
+    if (policy === "always" || found.digest === local.id) return pin;
+    const buildId = await localBuildId(must(await this.#engine(), "engine"), local);
     const warning = `the cluster's ${name} differs from the one that was built on this computer; to deploy that one, run "mesolite image push ${name}"`;
-    return local.isBuiltHere && policy !== "always" ? { warning, ...pin } : pin;
+    return buildId === undefined || buildId === found.id ? pin : { warning, ...pin };
   }
 
   /** Whether an update would run different images under one name, although all those agents could run the same stored one. */
