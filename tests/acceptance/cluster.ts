@@ -56,7 +56,7 @@ let failedStep: string | undefined;
 export function useMachines(servers: readonly Name[], needs: readonly Need[], releases: readonly string[] = []): void {
   const names = [...servers, "laptop", "neighbour"] as const;
   const programs = ["docker", "zookeeper", "curlAndJq", "postgresql", "redis", "nginx", "ufw", "wireguard"] as const;
-  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs, ...needs);
+  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", ...programs, ...needs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");

@@ -21,7 +21,7 @@ let scratch: ReturnType<typeof scratchDir> | undefined;
 let machines: TestMachines<"a" | "b" | "laptop"> | undefined;
 let a: TestMachine, b: TestMachine, laptop: TestMachine;
 
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "docker", "zookeeper", "wireguard");
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", "docker", "zookeeper", "wireguard");
 beforeAll(async () => {
   scratch = scratchDir("rented");
   machines = await openTestMachines({ directory: scratch.path, names: ["a", "b", "laptop"], network: "203.0.113" });

@@ -17,7 +17,7 @@ const pem = testPem(["127.0.0.1"]);
 const provider = createServer({ cert: pem, key: pem });
 const groups = { ann: ["developers"], eve: ["sales"] };
 const slowly = { interval: 1_000, timeout: 90_000 };
-const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "zookeeper", "chromium", "pebble");
+const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroups", "zookeeper", "chromium", "pebble");
 let a: TestMachine, b: TestMachine, url: string, login: string, password: string, masterToken: string;
 let close: (() => Promise<void>) | undefined;
 

@@ -75,7 +75,11 @@ export function newCluster(): void {
     expect([await runningIds(), await daemons()]).toEqual(before);
     // Most of PostgreSQL's memory is shared.
     await poll(async () => Number(/([\d.]+) MiB/.exec(await asAdmin("top /shop/db"))?.[1])).toBeGreaterThan(30);
-    console.log(await on.solo.run("grep -E '^total_(rss|shmem) ' /sys/fs/cgroup/memory/memory.stat"));
+    console.log(
+      await on.solo.run(
+        "cd /sys/fs/cgroup; grep -sE '^(anon|shmem) ' memory.stat || grep -E '^total_(rss|shmem) ' memory/memory.stat",
+      ),
+    );
   });
 
   step("a second machine joins, and both serve IPv4 and IPv6", async () => {
