@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { kernelCgroupFiles, parsePids } from "./cgroups.ts";
 
 export { cpuShares, cpuWeight } from "./cgroup-limits.ts";
 
@@ -35,6 +36,24 @@ export function ownCpuCgroup(hierarchy = "/sys/fs/cgroup", membership = textOf("
     limitFiles.some((file) => /^\d/.test(textOf(join(root, ...names.slice(0, index + 1), file)))),
   );
   return { version, root, path, isLimited };
+}
+
+/**
+ * Only the host's root cgroup, which has no `cgroup.type`, can both contain processes and enable controllers. In a container without
+ * an init system, this moves the processes to a child, as Docker-in-Docker does. The container's limits still apply to them.
+ */
+export function vacateRoot(hierarchy: string): void {
+  if (!existsSync(`${hierarchy}/cgroup.type`)) return;
+  // A process may fork before it is moved.
+  for (let round = 0; round < 5; round++)
+    for (const pid of parsePids(kernelCgroupFiles.read(`${hierarchy}/cgroup.procs`) ?? "")) {
+      kernelCgroupFiles.mkdir(`${hierarchy}/init`);
+      try {
+        kernelCgroupFiles.write(`${hierarchy}/init/cgroup.procs`, String(pid));
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+      }
+    }
 }
 
 const dropPriority = 'echo 0 2> /dev/null > "$0"; ionice -c 0 -p $$ 2> /dev/null; exec "$@"';

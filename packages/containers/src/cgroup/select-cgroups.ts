@@ -2,9 +2,10 @@
 import { constants, accessSync, existsSync, mkdirSync, readdirSync, readlinkSync, rmdirSync } from "node:fs";
 import { basename } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
-import { type Cgroups, kernelCgroupFiles, type OptionalController, parsePids } from "./cgroups.ts";
+import { type Cgroups, kernelCgroupFiles, type OptionalController } from "./cgroups.ts";
 import { type CgroupRoots, cgroupsV1 } from "./cgroup-v1.ts";
 import { cgroupsV2, controllersV2, subtreeControl } from "./cgroup-v2.ts";
+import { vacateRoot } from "./daemon-cgroups.ts";
 
 /**
  * Returns the cgroup backend for `roots`, after testing it by creating and removing a cgroup.
@@ -19,7 +20,7 @@ export function selectCgroups(roots: CgroupRoots, wanted: readonly OptionalContr
     const probe = `${roots.hierarchy}/${v2 ? "" : "memory/"}${roots.root}`;
     mkdirSync(`${probe}/mesolite-probe-${process.pid}`, { recursive: true });
     rmdirSync(`${probe}/mesolite-probe-${process.pid}`);
-    if (v2) vacate(roots.hierarchy);
+    if (v2) vacateRoot(roots.hierarchy);
     if (v2)
       for (const parent of [roots.hierarchy, probe])
         kernelCgroupFiles.write(`${parent}/cgroup.subtree_control`, subtreeControl(controllersV2(wanted)));
@@ -28,24 +29,6 @@ export function selectCgroups(roots: CgroupRoots, wanted: readonly OptionalContr
     return err(describeFailure(error, roots.hierarchy));
   }
   return ok(v2 ? cgroupsV2(roots, undefined, wanted) : cgroupsV1({ ...roots, mounts: mountsV1(roots) }, undefined, wanted));
-}
-
-/**
- * Only the host's root cgroup, which has no `cgroup.type`, can both contain processes and enable controllers. In a container without
- * an init system, this moves the processes to a child, as Docker-in-Docker does. The container's limits still apply to them.
- */
-function vacate(hierarchy: string): void {
-  if (!existsSync(`${hierarchy}/cgroup.type`)) return;
-  // A process may fork before it is moved.
-  for (let round = 0; round < 5; round++)
-    for (const pid of parsePids(kernelCgroupFiles.read(`${hierarchy}/cgroup.procs`) ?? "")) {
-      kernelCgroupFiles.mkdir(`${hierarchy}/init`);
-      try {
-        kernelCgroupFiles.write(`${hierarchy}/init/cgroup.procs`, String(pid));
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
-      }
-    }
 }
 
 /**

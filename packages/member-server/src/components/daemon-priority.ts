@@ -11,7 +11,14 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { ComponentName } from "@mesolite/api";
 import { errorMessage, oneLine } from "@mesolite/base";
-import { type CpuCgroup, cpuShares, cpuWeight, daemonsCgroup, helpersCgroup } from "@mesolite/containers/daemon-cgroups";
+import {
+  type CpuCgroup,
+  cpuShares,
+  cpuWeight,
+  daemonsCgroup,
+  helpersCgroup,
+  vacateRoot,
+} from "@mesolite/containers/daemon-cgroups";
 import type { Log } from "@mesolite/runtime";
 import { memberUnit, type Systemd, unitOf } from "./systemd.ts";
 
@@ -102,6 +109,7 @@ export class DaemonPriority {
     // With cgroup v2, a service manager regards a service whose cgroup is empty as stopped.
     const stays = version === 2 && path !== "/" && readFileSync(join(root, path, "cgroup.procs"), "utf8").trim() === `${pid}`;
     const target = stays ? path : `/${daemonsCgroup}`;
+    if (version === 2) vacateRoot(root);
     const names = version === 2 ? target.split("/") : [];
     for (let depth = 1; depth < names.length; depth++) {
       const file = join(root, ...names.slice(0, depth), "cgroup.subtree_control");
