@@ -8,6 +8,8 @@ export interface AgentObservation {
   readonly state: "connected" | "recovered" | "lost";
   /** On the leader's clock. */
   readonly missingSinceMs?: number | undefined;
+  /** Whether an operator has drained or deactivated the agent. */
+  readonly isDeactivated?: boolean;
   readonly attributes: Readonly<Record<string, string | number>>;
 }
 

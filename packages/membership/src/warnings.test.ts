@@ -79,6 +79,7 @@ test.each<[string, Partial<ComponentStatus>, Partial<AgentObservation> | undefin
   ["has missed an election", { uptimeMs: dayMs }, { state: "recovered", missingSinceMs: -25_000 }, ["failing", "agentLost"]],
   ["hangs", { uptimeMs: dayMs, problem: hung }, { state: "lost" }, ["failing", "daemonUnresponsive"]],
   ["has a full disk", {}, { attributes: { mesolite_disk: "full" } }, ["failing", "diskFull"]],
+  ["is still drained", {}, { isDeactivated: true }, ["ready", "agentDrained"]],
   ["is overcommitted", {}, { attributes: { mesolite_overcommitted: "mem:8" } }, ["degraded", "overcommitted"]],
 ])("the health of a machine whose agent %s", (_title, component, agent, expected) => {
   const a = machine("a", { components: [{ name: "agent", isRunning: true, restarts: 0, ...component }] });

@@ -59,6 +59,12 @@ function agentWarnings(
     return [{ code: "agentLost", part: "agent", text }];
   }
   const warnings: ClusterWarning[] = [];
+  if (agent?.isDeactivated)
+    warnings.push({
+      code: "agentDrained",
+      part: "agent",
+      text: `${name} starts no tasks because of a drain, so apps with data there stay down. After the maintenance, run \`mesolite undrain ${name}\``,
+    });
   const { mesolite_disk: disk, mesolite_overcommitted: excess } = agent?.attributes ?? {};
   if (disk === "full")
     warnings.push({

@@ -88,20 +88,25 @@ function contextListing(): Listing {
   const hasMachine = inUse === machineName || findMachineContext(machineDirOf()) !== undefined;
   const names = [...readContextFile().contexts.keys(), ...(hasMachine ? [machineName] : []), localName];
   const contexts = names.map((name) => ({ name, isCurrent: name === inUse, ...summaryOf(name) }));
-  const rows = contexts.map(({ name, isCurrent, user = "-", marathon, problem }) => [
+  const rows = contexts.map(({ name, isCurrent, user = "-", marathon, loginUrl, problem }) => [
     isCurrent ? "*" : "",
     name,
     user,
-    problem ?? marathon.join(","),
+    problem ?? loginUrl ?? marathon.join(","),
   ]);
   return { json: contexts, text: () => columns([["", "NAME", "USER", "MARATHON"], ...rows]) };
 }
 
-function summaryOf(name: string): { readonly user?: string; readonly marathon: readonly string[]; readonly problem?: string } {
+function summaryOf(name: string): {
+  readonly user?: string;
+  readonly marathon: readonly string[];
+  readonly loginUrl?: string | undefined;
+  readonly problem?: string;
+} {
   try {
     const context = selectContext({ context: name })?.context ?? localContext;
     const user = userOf(context);
-    return { ...(user !== "-" && { user }), marathon: context.marathon };
+    return { ...(user !== "-" && { user }), marathon: context.marathon, loginUrl: context.loginUrl };
   } catch (error) {
     if (error instanceof CommandError) return { marathon: [], problem: error.message };
     throw error;

@@ -86,7 +86,11 @@ function noResponse(url: string, error: unknown): CommandError {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === "EPROTO" || code === "ECONNRESET")
     return new CommandError(`${url} does not use TLS. For a cluster without TLS, use ${url.replace("https", "http")}`);
-  return new CommandError(`No response from ${url}: ${message || code}`);
+  const isUnreachable = code === "ABORT_ERR" || code === "ETIMEDOUT" || code === "EHOSTUNREACH" || code === "ENETUNREACH";
+  const remedy = ". Check the firewall. From outside the server's network, use its public address with the same --ca-hash";
+  return new CommandError(
+    `No response from ${url}: ${code === "ABORT_ERR" ? "timed out" : message || code}${isUnreachable ? remedy : ""}`,
+  );
 }
 
 /** The hash may be from before a key rotation. That CA still verifies the servers. */

@@ -68,7 +68,7 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
       ...(isEnsembleChecked ? [quorum.isManaged ? "ZooKeeper (over TLS)" : "ZooKeeper"] : []),
     ],
     coversZooKeeper: true,
-    programs: missingProgramsText(machines) + failedPartsText(warnings),
+    programs: missingProgramsText(machines) + unavailableText(warnings),
     network: clusterNetworkFindings(outcome.value[0]),
     containers: await checkContainerNetworks(
       client,
@@ -87,8 +87,10 @@ function missingProgramsText(machines: readonly Member[]): string {
   return lines.join("");
 }
 
-function failedPartsText(warnings: ClusterStatus["warnings"] = []): string {
-  return warnings.map(({ code, text }) => (code === "partFailing" ? `Warning: ${cleanText(text)}\n` : "")).join("");
+function unavailableText(warnings: ClusterStatus["warnings"] = []): string {
+  return warnings
+    .map(({ code, text }) => (code === "partFailing" || code === "agentDrained" ? `Warning: ${cleanText(text)}\n` : ""))
+    .join("");
 }
 
 function urlOf({ ip, ports }: Member): string {

@@ -1,8 +1,11 @@
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
+import { type Addresses, addAddresses, targetOf } from "../cluster/addresses.ts";
+import { bestEffort } from "../cluster/request.ts";
+import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { drain, type DrainOptions, undrain } from "./drain.ts";
+import { quorumWarning } from "./quorum-warning.ts";
 
 const agent = "the agent's machine name, host name, HOST:PORT, ID, or ID suffix (such as S3)";
 
@@ -44,7 +47,13 @@ Examples
     )
     .action((name: string, options: DrainOptions) => {
       exitOnBrokenPipe();
-      return report(() => drain(name, options));
+      return report(async () => {
+        await drain(name, options);
+        const isManaged = targetOf(command).selected?.context.clusterId !== undefined;
+        const status = isManaged && (await bestEffort(clusterClientOf(command).status()));
+        const warning = status && quorumWarning(status, name);
+        if (warning) await print(`${warning}\n`);
+      });
     });
   addAddresses(
     program

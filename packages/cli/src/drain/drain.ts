@@ -164,7 +164,7 @@ async function drainOnMaster(agent: Agent, name: string, plan: Plan | undefined,
   const problem = await acrossFailover("the master", () => operate(url, call));
   if (problem !== undefined) {
     const remedy = `Marathon's instances have left the agent, and it stays deactivated. To use it again, run "mesolite undrain ${name}"`;
-    throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}${isEvacuated ? `\n${remedy}` : ""}`);
+    throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}\n${isEvacuated ? remedy : "No task was stopped"}`);
   }
   // The master keeps tasks off the agent from here on, so REACTIVATE_AGENT alone must be enough to use the agent again.
   if (isEvacuated) await endEvacuation(agent, options);

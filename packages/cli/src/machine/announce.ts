@@ -61,7 +61,7 @@ async function joinCommands(config: MachineConfig, { member }: LocalClients, isA
     const [adopt, advice] = isAdopted
       ? [" --adopt", '\nOmit --adopt on a new machine. "mesolite cluster status" lists the old ones that have yet to join.']
       : ["", ""];
-    return `To add a master, run this on another machine. Three masters tolerate the failure of one.
+    return `To add a master, run this on another machine. Three masters tolerate the failure of one, but two are less reliable than one.
 
   sudo mesolite join ${master.token}${adopt}${config.zookeeperId === undefined ? " --external-zk" : ""}
 

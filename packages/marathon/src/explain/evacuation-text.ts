@@ -3,7 +3,7 @@ import type { EvacuatedApp } from "@mesolite/api";
 const texts: Readonly<Record<EvacuatedApp["status"], string>> = {
   moving: "waiting for a replacement to start and pass its checks",
   waitsForCapacity:
-    "no other agent has room for a replacement and satisfies its constraints, and stopping first would violate minimumHealthCapacity",
+    "no other agent has room for a replacement and satisfies its constraints, and stopping first would violate minimumHealthCapacity. Check whether another agent is still drained",
   waitsForHealth: "waiting for instances on other agents to become healthy, as minimumHealthCapacity requires",
   waitsForDeployment: "waiting for its deployment to finish; a paused deployment must be promoted or rolled back",
   waitsForJob: "waiting for the job run to finish",

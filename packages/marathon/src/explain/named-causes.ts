@@ -20,7 +20,7 @@ export function namedVolumeText({ name, why, host, other }: NamedVolumeCause): s
     case "new":
       return `the volume ${name} does not exist yet. It is created on an agent that meets the constraints of all its users and has their other volumes`;
     case "pinned":
-      return `the tasks can run only on ${host}, which has the volume ${name}. To use another machine, run "mesolite volumes move ${name}"`;
+      return `the tasks can run only on ${host}, which has the volume ${name}. If that machine is drained, run "mesolite undrain ${host}". To use another machine, run "mesolite volumes move ${name}"`;
     case "lost":
       return `the volume ${name} on ${host} is missing. Restore it with "mesolite volumes restore ${name}", or delete it to start with an empty one`;
     case "copies":

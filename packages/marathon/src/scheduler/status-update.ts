@@ -18,6 +18,7 @@ import { withOnly, withTask } from "../model/containers.ts";
 import { hasLiveTask, type Instance, isUnreachable, type Task } from "../model/instance.ts";
 import { appIdOfTask, incarnationOf, instanceIdOfTask } from "../model/task-id.ts";
 import { publishStatusUpdate, publishUnknownTerminated } from "../outbox/instance-events.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import { forgetAgent } from "../state/coverage.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
@@ -164,7 +165,13 @@ function recordTermination(turn: Turn, instance: Instance, status: TaskStatus): 
   if (!app || goal !== "Running" || isPreemption(status)) return;
   const facts = { ...taskFacts(instance), taskId: status.task_id.value };
   if (isStoppedByShutdown(status)) return recordHistory(turn, appId, { code: "killed", ...facts, detail: status.message });
-  if (isDrained(status)) return recordHistory(turn, appId, { code: "moved", ...facts, detail: "the agent is being drained" });
+  const staysWithData = instance.reservation !== undefined || hasNamedVolumes(app) || turn.state.hostPins.has(appId);
+  if (isDrained(status))
+    return recordHistory(turn, appId, {
+      code: staysWithData ? "killed" : "moved",
+      ...facts,
+      detail: "the agent is being drained",
+    });
   if (condition === "Killed" && healthy !== false) return;
   // An exit with status 0 is not a `lastTaskFailure`, but it causes a restart like any other exit.
   if (condition === "Finished")

@@ -31,7 +31,8 @@ export async function surveyAgents(master: MasterClient, signal: AbortSignal): P
     if (agents.get(name)?.state === "connected") continue;
     const isLost = missingSinceMs.has(id) || disconnected.has(id);
     const state = index < recovered.length ? "recovered" : isLost ? "lost" : "connected";
-    agents.set(name, { state, missingSinceMs: missingSinceMs.get(id), attributes });
+    const isDeactivated = details.some((one) => one.id === id && one.deactivated);
+    agents.set(name, { state, isDeactivated, missingSinceMs: missingSinceMs.get(id), attributes });
   }
   return { agents, pause, awaited: missing.filter((one) => one.awaits_adoption).map(({ hostname }) => hostname) };
 }
