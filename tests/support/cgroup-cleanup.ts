@@ -1,11 +1,13 @@
 import { existsSync, rmdirSync } from "node:fs";
 
 const hierarchies = ["cpu", "cpuacct", "memory", "freezer", "devices"].map((controller) => `/sys/fs/cgroup/${controller}`);
-const roots = [...hierarchies, "/sys/fs/cgroup"].map((hierarchy) => `${hierarchy}/mesos`);
+const roots = [...hierarchies, "/sys/fs/cgroup"].flatMap((hierarchy) =>
+  ["mesos", "mesolite-daemons", "mesolite-helpers"].map((name) => `${hierarchy}/${name}`),
+);
 
 /**
- * Global setup for the tests with real servers. Agents share the cgroup "mesos" and never remove it, so the teardown removes it
- * unless it existed before.
+ * Global setup for the tests with real servers. Daemons share these cgroups and may leave them, so the teardown removes those
+ * that did not exist before.
  */
 export default function setup(): () => void {
   const ours = roots.filter((root) => !existsSync(root));

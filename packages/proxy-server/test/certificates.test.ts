@@ -75,7 +75,7 @@ test.each(["ec", "rsa"] as const)(
   },
 );
 
-test("the default certificate is reloaded, also serves a fragmented handshake, and must be valid at the start", async () => {
+test("the default certificate is reloaded, also serves a fragmented handshake, and must be valid at its first start", async () => {
   const file = defaultCertificate("ec");
   const { lab, served } = await start([`--default_certificate=${file}`]);
   const tcp = connectTcp(lab.proxy.httpsPort, "127.0.0.1").setNoDelay();
@@ -90,7 +90,11 @@ test("the default certificate is reloaded, also serves a fragmented handshake, a
   writeFileSync(file, testPem(["default.test"], { name: "renewed" }));
   await eventually(() => served()).toBe("renewed");
   writeFileSync(file, "");
-  await expect(lab.startProxy([`--default_certificate=${file}`])).rejects.toThrow(`--default_certificate=${file}`);
+  const flag = `--default_certificate=${file}`;
+  await expect(lab.startProxy([flag, `--work_dir=${lab.dir}/new`])).rejects.toThrow(flag);
+  await lab.proxy.stop();
+  await lab.startProxy([flag]);
+  expect(await served()).toBe("none");
 });
 
 test("a new leader's certificates replace the previous ones only when all have arrived", async () => {
