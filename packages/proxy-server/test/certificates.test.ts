@@ -93,7 +93,7 @@ test("the default certificate is reloaded, also serves a fragmented handshake, a
   const flag = `--default_certificate=${file}`;
   await expect(lab.startProxy([flag, `--work_dir=${lab.dir}/new`])).rejects.toThrow(flag);
   await lab.proxy.stop();
-  await lab.startProxy([flag]);
+  await lab.startProxy([flag], builtIn);
   expect(await served()).toBe("none");
 });
 
