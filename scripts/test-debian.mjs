@@ -230,8 +230,9 @@ async function boot({ release, kind }, base, disk) {
   const fast = "mitigations=off init_on_alloc=0 norandmaps";
   const kernel = `${fast} root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[kind] ?? ""}`;
   const drive = (file, more) => ["-drive", `file=${file},format=raw,if=virtio,${more}`];
-  // The suite's timeouts are meant for a real CPU, so its clock counts instructions: one nanosecond for each.
-  const cpus = kind === "suite" ? ["-accel", "tcg", "-icount", "shift=0"] : ["-accel", "tcg,thread=multi", "-smp", "2"];
+  // Debian 13's kernel has panicked under multi-threaded emulation, so it gets one CPU. Its clock then counts one nanosecond for each
+  // instruction, because the timeouts are meant for a real CPU.
+  const cpus = release === "13" ? ["-accel", "tcg", "-icount", "shift=0"] : ["-accel", "tcg,thread=multi", "-smp", "2"];
   const machine = spawn(
     "qemu-system-x86_64",
     [
