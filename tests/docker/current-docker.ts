@@ -10,9 +10,11 @@ const [suite, client, buildx] = ["forky", "29.5.2", "0.34.1"];
 
 export const containerdStoreFlag = "--feature=containerd-snapshotter";
 
-/** Uses its own package lists, and installs nothing. */
+/** Uses the machine's mirror with package lists of its own, and installs nothing. */
 const unpackEngine = `mkdir -p lists/partial bin
-  echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] http://deb.debian.org/debian ${suite} main' > sources.list
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
+  [ -n "$mirror" ] || { echo 'No Debian mirror is known. Run apt-get update' >&2; exit 1; }
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] $mirror ${suite} main" > sources.list
   set -- -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD"
   apt-get "$@" update
   apt-get "$@" download docker.io containerd
