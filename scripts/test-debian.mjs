@@ -38,7 +38,7 @@ const releases = {
   13: { suite: "trixie", kinds: ["deb", "v2", "suite"], dockerClient: ["docker-cli", "docker-buildx"] },
 };
 /** The time limit for one virtual machine. */
-const maxMinutes = 60;
+const maxMinutes = 150;
 
 const measures = process.argv.includes("--measure");
 const onlyPrepares = process.argv.includes("--prepare");
