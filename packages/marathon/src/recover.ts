@@ -5,6 +5,7 @@ import type { MarathonConfig } from "./config.ts";
 import type { AcmeAccount } from "./model/acme-records.ts";
 import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
 import type { ReplicaRecord } from "./model/replica.ts";
+import type { RepositoryCheck } from "./model/repository-check.ts";
 import type { StoredSecret } from "./model/stored-secret.ts";
 import type { App } from "./runspec/app/app.ts";
 import { withNewFields } from "./runspec/fields.ts";
@@ -94,11 +95,12 @@ export function recoverState(
       all(storeKeys.namedVolume("/")),
     ),
     volumeOperations: new VolumeOperations(all(storeKeys.volumeOperation(""))),
-    backups: newBackupState(
-      read(storeKeys.openedRepository) as string | undefined,
-      read(storeKeys.volumeRecovery) as VolumeRecovery | undefined,
-      read(storeKeys.repositoryCleaner) as string | undefined,
-    ),
+    backups: newBackupState({
+      openedRepository: read(storeKeys.openedRepository) as string | undefined,
+      recovery: read(storeKeys.volumeRecovery) as VolumeRecovery | undefined,
+      cleaner: read(storeKeys.repositoryCleaner) as string | undefined,
+      check: read(storeKeys.repositoryCheck) as RepositoryCheck | undefined,
+    }),
     jobs: recoverJobs(all, config),
     reencryptions: new Map(),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),

@@ -39,6 +39,7 @@ export const storeKeys = {
   volumeOperation: (id: string): string => `volume-operations/${id}`,
   openedRepository: "opened-repository",
   repositoryCleaner: "repository-cleaner",
+  repositoryCheck: "repository-check",
   volumeRecovery: "volume-recovery",
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**

@@ -56,6 +56,7 @@ function warningsOf({ backups }: MarathonState, canView: CanView): string[] {
   const pending = backups.recovery?.volumeIds?.length ?? 0;
   return [
     backups.problem ?? [],
+    backups.check?.problem ?? [],
     backups.retentionProblem === undefined ? [] : `Expired backups were not deleted. ${backups.retentionProblem}`,
     overdue === 0 ? [] : `${have(overdue)} no recent backup. See \`mesolite volumes\``,
     pending === 0 ? [] : `${have(pending)} not been restored yet since the cluster was rebuilt. See \`mesolite volumes\``,

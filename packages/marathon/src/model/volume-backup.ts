@@ -1,5 +1,6 @@
 /** The snapshots of the backup repository. Their tags are a stored format, and the only record of what a snapshot contains. */
 import type { VolumeWriter } from "./replica.ts";
+import type { RepositoryCheck } from "./repository-check.ts";
 
 /** A volume, as its backups know it. */
 export interface BackupSubject {
@@ -45,6 +46,8 @@ export interface BackupsCheckedEvent {
   /** The driver waits for the running backups to finish, in order to delete expired ones. */
   readonly holdsSchedule?: boolean | undefined;
   readonly cleaner?: string | undefined;
+  /** Set once for each new result. */
+  readonly check?: RepositoryCheck | undefined;
 }
 
 export function tagValues(tags: readonly string[], key: string): readonly string[] {

@@ -1,3 +1,4 @@
+import type { RepositoryCheck } from "../model/repository-check.ts";
 import type { SavedBackup, SavedVolume } from "../model/volume-backup.ts";
 
 export interface CatalogEntry {
@@ -23,7 +24,7 @@ export interface BackupTiming {
   retryMs?: number;
 }
 
-/** Only `openedRepository`, `cleaner` and `recovery` are stored. The rest follows from the repository. */
+/** Only `openedRepository`, `cleaner`, `check` and `recovery` are stored. The rest follows from the repository. */
 export interface BackupState {
   /** Newest first, including those of other clusters. Undefined until the repository has been read. */
   all: readonly SavedBackup[] | undefined;
@@ -45,17 +46,14 @@ export interface BackupState {
   openedRepository: string | undefined;
   /** The host name of the leader that may hold the repository's exclusive lock. */
   cleaner: string | undefined;
+  check: RepositoryCheck | undefined;
   recovery: VolumeRecovery | undefined;
   recoverySinceMs?: number | undefined;
   /** When the recovery last tried to restore each volume. */
   readonly recoveryAttempts: Map<string, number>;
 }
 
-export function newBackupState(
-  openedRepository: string | undefined,
-  recovery: VolumeRecovery | undefined,
-  cleaner: string | undefined,
-): BackupState {
+export function newBackupState(stored: Pick<BackupState, "openedRepository" | "recovery" | "cleaner" | "check">): BackupState {
   const catalog = { all: undefined, byTarget: new Map(), latest: new Map(), recorded: 0, unlisted: [] };
-  return { ...catalog, checkedAtMs: 0, timings: new Map(), openedRepository, cleaner, recovery, recoveryAttempts: new Map() };
+  return { ...catalog, checkedAtMs: 0, timings: new Map(), ...stored, recoveryAttempts: new Map() };
 }

@@ -10,3 +10,4 @@ export type { VolumeRecovery } from "../state/backup-state.ts";
 export { repositoryProblem } from "./plan-backup.ts";
 export { expiredClusterBackups, expiredVolumeBackups } from "./retention.ts";
 export { backupScheduleProblem } from "./backup-schedule-problem.ts";
+export type { RepositoryCheck } from "../model/repository-check.ts";

@@ -60,7 +60,12 @@ export function setCatalog({ backups, frameworkId }: MarathonState, listed: read
     for (const volume of backup.volumes) {
       if (!byTarget.has(volume.target)) byTarget.set(volume.target, []);
       byTarget.get(volume.target)?.push({ backup, volume });
-      if (backup.cluster === frameworkId && !latest.has(volume.uuid)) latest.set(volume.uuid, backup);
+      if (backup.cluster === frameworkId && !latest.has(volume.uuid) && !isDamaged(backups, backup))
+        latest.set(volume.uuid, backup);
     }
   }
+}
+
+export function isDamaged({ check }: MarathonState["backups"], { id }: SavedBackup): boolean {
+  return check?.damagedIds.some((damaged) => damaged.startsWith(id) || id.startsWith(damaged)) ?? false;
 }

@@ -26,6 +26,11 @@ export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: 
   backups.retentionProblem = event.retentionProblem;
   if (backups.cleaner !== event.cleaner) turn.persist(storeKeys.repositoryCleaner, event.cleaner);
   backups.cleaner = event.cleaner;
+  if (event.check) {
+    backups.check = event.check;
+    turn.persist(storeKeys.repositoryCheck, event.check);
+    if (backups.all) setCatalog(state, backups.all);
+  }
   if (event.listing) {
     backups.unlisted = backups.unlisted.slice(0, backups.recorded - event.listing.recorded);
     backups.readAtMs = backups.checkedAtMs;
