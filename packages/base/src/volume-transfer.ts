@@ -41,7 +41,12 @@ export interface CopyTransfer {
 /** Saves the volumes as of one moment in one snapshot, each under its `name`. */
 export interface BackupTransfer {
   readonly kind: "backup";
-  readonly volumes: readonly { readonly from: VolumeLocation; readonly name: string }[];
+  readonly volumes: readonly {
+    readonly from: VolumeLocation;
+    readonly name: string;
+    /** The volume is read while its writers run, and does not lengthen the pause for the others. */
+    readonly isLive?: boolean | undefined;
+  }[];
   readonly tags: readonly string[];
   readonly parentSnapshotId?: string | undefined;
   readonly hooks: readonly BackupHook[];

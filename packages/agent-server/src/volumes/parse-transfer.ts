@@ -36,6 +36,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 const text = is((value) => typeof value === "string" && !value.includes("\0"));
+const flag = is((value) => typeof value === "boolean");
 const amount = is((value) => typeof value === "number" && value >= 0);
 const snapshotId = is((value) => typeof value === "string" && /^[\da-f]{8,64}$/.test(value));
 const location = object({ role: text, persistenceId: text });
@@ -49,14 +50,14 @@ const repository = object({
 const copy = object({
   sourceAgentId: text,
   volumes: list(object({ from: location, to: location }), 1),
-  isFinal: is((value) => typeof value === "boolean"),
+  isFinal: flag,
 });
 
 const requests: Readonly<Record<Transfer["kind"], Check>> = {
   copy: object({ transfer: copy, source: optional(object({ address: text, grant: text })) }),
   backup: object({
     transfer: object({
-      volumes: list(object({ from: location, name: text }), 1),
+      volumes: list(object({ from: location, name: text, isLive: optional(flag) }), 1),
       tags: list(text),
       parentSnapshotId: optional(snapshotId),
       ...consistency,
