@@ -40,6 +40,7 @@ export const releaseRequestSchema = object(
       secretValueSchema,
       "The secrets by name. An empty object keeps the stored value. A changed value lasts only if the release succeeds. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",
     ).optional(),
+    initialSecrets: array(string(), "The names in `secrets` whose value is ignored if the secret already exists.").optional(),
   },
   "Definitions and secrets, which are stored together or not at all.",
 ).named("ReleaseRequest");

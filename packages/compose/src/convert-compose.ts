@@ -117,7 +117,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const secrets = new Map<string, ProjectSecret>();
   for (const { name, node, mounts } of drafts) {
     for (const secret of [...(mounts?.stored ?? []), ...(routes.get(name)?.secrets ?? [])]) {
-      if (Buffer.compare(secret.value, secrets.get(secret.name)?.value ?? secret.value) !== 0)
+      if (!Buffer.from(secret.value).equals(Buffer.from(secrets.get(secret.name)?.value ?? secret.value)))
         problems.error(node, `two different files would be stored as the secret ${secret.name}; rename one of them`);
       secrets.set(secret.name, secret);
     }

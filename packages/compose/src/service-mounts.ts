@@ -18,7 +18,8 @@ import type { Parameter } from "./service-keys.ts";
 /** A value that `apply` stores as a secret before it deploys the project. */
 export interface ProjectSecret {
   readonly name: string;
-  readonly value: Uint8Array;
+  /** `generated` stands for a random value, which is stored only if the secret does not exist. */
+  readonly value: Uint8Array | "generated";
 }
 
 export interface ServiceMounts {
@@ -47,7 +48,7 @@ export interface ServiceMounts {
 /** A secret that is mounted as a file. It has no value if it exists outside the project. */
 interface StoredFile {
   readonly name: string;
-  readonly value?: Uint8Array;
+  readonly value?: ProjectSecret["value"];
 }
 
 /** Marathon's limit for the value of a secret. */
@@ -146,7 +147,7 @@ export function serviceMountsOf(
     secrets.set(name, { source: name });
     volumes.push({ containerPath, secret: name, ...(secretFile && { secretFile }) });
     if (value) stored.push({ name, value });
-    if (value && isConfig) configs.push(value);
+    if (value && value !== "generated" && isConfig) configs.push(value);
   }
 
   function addPath({ source, node }: Mount, found: PathMount | undefined): void {
@@ -168,7 +169,7 @@ export function serviceMountsOf(
     const { type, source, node, target } = mount;
     const declaration = declarationOf(type, source, node, project);
     const existing = externalName(declaration, source);
-    const keys = existing === undefined ? ["file", "environment", "content"] : [];
+    const keys = existing === undefined ? ["file", "environment", "content", ...(type === "secrets" ? ["x-mesolite"] : [])] : [];
     warnOfOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
     if (type === "secrets") {
       const file = existing === undefined ? storedFile(declaration, type, source, project) : { name: existing };
@@ -320,11 +321,22 @@ export function declaredSecretOf(key: string, project: Project): StoredFile | un
 }
 
 function storedFile(declaration: Node, type: string, key: string, project: Project): StoredFile {
+  const name = `${project.id.slice(1)}/${type === "configs" ? "configs/" : ""}${key}`;
+  if (type === "secrets" && isGenerated(declaration, project)) return { name, value: "generated" };
   const file = field(declaration, "file");
   const value = file ? readBytes(project.readFile, pathOf(file), file) : inlineContent(declaration, project);
   if (value.length > maxSecretBytes)
     throw new InvalidValue(declaration, `has ${value.length} bytes, but the limit is ${maxSecretBytes}`);
-  return { name: `${project.id.slice(1)}/${type === "configs" ? "configs/" : ""}${key}`, value };
+  return { name, value };
+}
+
+function isGenerated(declaration: Node, { problems }: Project): boolean {
+  const extension = field(declaration, "x-mesolite");
+  warnOfOtherKeys(extension, ["generate"], problems);
+  if (!optionalField(extension, "generate", booleanOf)) return false;
+  const source = ["file", "environment", "content"].find((key) => field(declaration, key));
+  if (source) throw new InvalidValue(declaration, `has both "${source}" and x-mesolite.generate; remove one of them`);
+  return true;
 }
 
 function isTmpfs(options: Node): boolean {

@@ -56,6 +56,17 @@ function released(value: string, apps?: object[]): FakeCluster {
   return c;
 }
 
+it("an initial value creates a secret, and never replaces one", () => {
+  const c = cluster(3);
+  const initial = (value: string) => ({ ...body(value, [db]), initialSecrets: ["shop/key"] });
+  send(c, "POST", "/v2/releases", initial("one"));
+  expect(c.http("POST", "/v2/releases?dryRun=true", initial("two")).json).toMatchObject({ secrets: [], apps: [] });
+  send(c, "POST", "/v2/releases", initial("two"));
+  send(c, "POST", "/v2/apps/shop/db/restart");
+  expect(values(c)).toEqual(["one"]);
+  expect(c.http("POST", "/v2/releases", { ...initial("two"), initialSecrets: ["key"] }).status).toBe(422);
+});
+
 describe("the new value of a release", () => {
   it("is discarded if the release fails, also in a database that keeps its new definition", () => {
     const c = released("wrong");

@@ -15,6 +15,7 @@ secrets: { key: { file: key.txt }, token: { external: true, name: team/token } }
 /** Starts a mock Marathon whose dry runs report a change of the secret, and whose newest release has this outcome. */
 async function setUp(change: string, outcome = "succeeded") {
   const writes: [string, unknown][] = [];
+  const bodies: unknown[] = [];
   const secret = { name: "shop/key", change, changedAt: "2026-03-01T09:30:00Z", changedBy: "ann", apps: [], otherApps: [] };
   const release = {
     number: 2,
@@ -34,6 +35,7 @@ async function setUp(change: string, outcome = "succeeded") {
       if (url === "/v2/releases/shop") return reply({ releases: [release], rollbackTarget: 1 });
       if (method === "GET")
         return /^\/v2\/(info|groups)/.test(url) ? reply({ id: "/shop", marathon_config: {} }) : reply({}, 404);
+      bodies.push(JSON.parse(body));
       writes.push([url, (JSON.parse(body) as { secrets?: unknown }).secrets]);
       return reply({ version: "v", deploymentIds: ["d"] });
     });
@@ -47,8 +49,22 @@ async function setUp(change: string, outcome = "succeeded") {
   writeFileSync(join(path, "compose.yaml"), compose);
   writeFileSync(join(path, "key.txt"), "abc");
   const output = () => stdout!.mock.calls.map(([chunk]) => String(chunk)).join("");
-  return { path, stderr, writes, output, options: { wait: false, master: "", marathon } };
+  return { path, stderr, writes, bodies, output, options: { wait: false, master: "", marathon } };
 }
+
+test("a generated secret is random, and is sent only as an initial value", async () => {
+  const { path, writes, bodies, options } = await setUp("create");
+  writeFileSync(join(path, "compose.yaml"), compose.replace("file: key.txt", "x-mesolite: { generate: true }"));
+  await apply([path], options);
+  await apply([path], options);
+  expect(bodies[0]).toMatchObject({
+    secrets: { "shop/key": { value: expect.stringMatching(/^[\da-f]{64}$/) } },
+    initialSecrets: ["shop/key"],
+  });
+  expect(writes[1]).not.toEqual(writes[0]);
+  writeFileSync(join(path, "compose.yaml"), compose.replace("key.txt", "key.txt, x-mesolite: { generate: true }"));
+  await expect(apply([path], options)).rejects.toThrow('has both "file" and x-mesolite.generate');
+});
 
 test("apply sends a project and its secrets in one request, and reports the change without the value", async () => {
   const { path, writes, output, options } = await setUp("update");

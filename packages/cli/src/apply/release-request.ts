@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { AppInput, ReleaseSteps, SecretInput } from "@mesolite/api";
 import type { ConvertedProject } from "@mesolite/compose";
 import type { Definition } from "./read-definitions.ts";
@@ -10,8 +11,15 @@ import { identifyCheckout } from "../compose/identify-checkout.ts";
 export function releaseRequestOf(file: string, parts: readonly Definition[]): Definition | undefined {
   const projects = parts.flatMap(({ project }) => project ?? []);
   const secrets = new Map<string, SecretInput>(projects.flatMap(usedSecrets).map((name) => [name, {}]));
-  for (const { name, value } of projects.flatMap((project) => project.secrets))
-    secrets.set(name, { base64: Buffer.from(value).toString("base64") });
+  const own = projects.flatMap((project) => project.secrets);
+  for (const { name, value } of own)
+    secrets.set(
+      name,
+      value === "generated" ? { value: randomBytes(32).toString("hex") } : { base64: Buffer.from(value).toString("base64") },
+    );
+  const generated = own.flatMap(({ name, value }) => (value === "generated" ? name : []));
+  // An older Marathon rejects this field, and so replaces no password.
+  const initial = generated.length > 0 ? `,"initialSecrets":${JSON.stringify(generated)}` : "";
   const keep = projects.flatMap(({ inactive }) => inactive);
   const origins = projects.flatMap(({ group, origin }) =>
     origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory) }] as const] : [],
@@ -26,7 +34,7 @@ export function releaseRequestOf(file: string, parts: readonly Definition[]): De
   if (secrets.size + keep.length + origins.length === 0) return undefined;
   return {
     file,
-    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}${described}}`,
+    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}${initial}${described}}`,
     route: {
       path: "/v2/releases",
       method: "POST",

@@ -40,6 +40,8 @@ function memberIds({ apps = [], pods = [], groups = [] }: Group): string[] {
 /** Stores the secrets of a project in a Marathon that cannot take them with the release. @throws CommandError */
 export async function storeSecrets(file: string, { secrets }: ConvertedProject, marathon: string): Promise<void> {
   for (const { name, value } of secrets) {
+    if (value === "generated")
+      throw new CommandError(`${file}: this Marathon cannot generate the secret ${name}. Upgrade the cluster`);
     const request = marathonAt(marathon).secrets.set(name, { base64: Buffer.from(value).toString("base64") });
     await change(`${file}: secret ${name}`, request);
     await print(`Secret ${name} stored\n`);

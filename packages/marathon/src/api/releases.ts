@@ -63,6 +63,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
   const {
     definitions,
     secrets = {},
+    initialSecrets = [],
     keep = [],
     projects = {},
     copies,
@@ -72,6 +73,9 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
   if (!Array.isArray(definitions) || !isObject(secrets) || Object.keys(unknown).length > 0)
     return rejected("/", 'must be {"definitions": [...], "secrets": {"NAME": {"value": "TEXT"}}}');
   if (!Array.isArray(keep) || !keep.every((id) => typeof id === "string")) return rejected("/keep", "must be a list of app IDs");
+  const isSent = (name: unknown): boolean => typeof name === "string" && Object.hasOwn(secrets, name);
+  if (!Array.isArray(initialSecrets) || initialSecrets.length > maxSecrets || !initialSecrets.every(isSent))
+    return rejected("/initialSecrets", "must be a list of names in secrets");
   if (JSON.stringify(projects).length > maxProjectsLength)
     return rejected("/projects", "must not exceed 1 MiB; split the project");
   const origins = readJson(projectsSchema, projects);
@@ -91,7 +95,10 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
       return rejected(`/secrets/${name}`, error.violations.flatMap(({ errors }) => errors).join("; "));
     }
     length += value.value?.sealed.length ?? 0;
-    if (sent.push({ name, value: value.value }) > maxSecrets || length > maxSealedLength)
+    if (
+      sent.push({ name, value: value.value, isInitial: initialSecrets.includes(name) }) > maxSecrets ||
+      length > maxSealedLength
+    )
       return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
   }
   return ok({ definitions, keep, secrets: sent, projects: origins.value, steps: steps.value } satisfies SealedRelease);
@@ -136,8 +143,8 @@ export const createRelease: Change = function* (now, _params, request) {
     },
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
   });
-  const written = sent.flatMap(({ name, value, principal }) =>
-    value && isWritten({ change: secretChangeOf(state, { name, value, principal }) })
+  const written = sent.flatMap(({ name, value, ...rest }) =>
+    value && isWritten({ change: secretChangeOf(state, { name, value, ...rest }) })
       ? { name, sealed: value.sealed, keyId: value.keyId, changedAt: timestampOf(now.nowMs), changedBy: request.principal }
       : [],
   );

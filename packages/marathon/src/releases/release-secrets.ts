@@ -18,6 +18,8 @@ export interface SentSecret {
   readonly name: string;
   /** Absent if the request keeps the stored value. */
   readonly value?: SealedValue | undefined;
+  /** Whether the value applies only if the secret does not exist. */
+  readonly isInitial?: boolean | undefined;
   readonly principal?: string | undefined;
 }
 
@@ -25,10 +27,10 @@ export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf(state: MarathonState, { name, value, principal }: SentSecret): SecretPlan["change"] {
+export function secretChangeOf(state: MarathonState, { name, value, isInitial, principal }: SentSecret): SecretPlan["change"] {
   const { secrets, reencryptions } = state;
   const stored = secrets.get(name);
-  if (!value) return "refresh";
+  if (!value || (isInitial && stored)) return "refresh";
   if (!stored) return "create";
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
   if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
@@ -137,9 +139,10 @@ export function stageSecrets(turn: Turn, sent: readonly SentSecret[], scope: Rel
   const releases = [...state.releases.all()].filter(({ version }) => version === scope.version);
   const all = state.deployments.ofApps([...scope.appIds]);
   const created: StoredSecret[] = [];
-  for (const { name, value, principal } of sent) {
+  for (const one of sent) {
+    const { name, value } = one;
     const [stored, resent] = [state.secrets.get(name), resentValue(state, { name, value })];
-    if (!value || !(resent || isWritten({ change: secretChangeOf(state, { name, value, principal }) }))) continue;
+    if (!value || !(resent || isWritten({ change: secretChangeOf(state, one) }))) continue;
     const { sealed, keyId } = value;
     if (!stored || !canDecrypt(state, stored)) {
       created.push({ name, sealed, keyId, changedAt, changedBy });
