@@ -325,6 +325,7 @@ export const causeSchema = union(
       },
       "The next launch is delayed because previous tasks exited.",
     ),
+    object({ kind: literal("waitsForContent"), text }, "A stored image or project files are being restored from a backup."),
     object({ kind: literal("noLaunchTokens"), text }, "The launch rate limit is reached."),
     object(
       {

@@ -141,6 +141,7 @@ export const waitReasons = {
   noAgent: "too few agents are large enough and meet the constraints",
   backoff: "waiting to retry after a failure",
   secrets: "a secret is unavailable",
+  content: "its image or files are being restored",
   ranksStopping: "waiting for its other ranks to stop",
   notConnected: "Marathon is not connected to the master",
 } as const;

@@ -22,6 +22,7 @@ export const volumeBackupListSchema = object(
       "When the repository was last read. Absent, with an empty list, until a new leader has read it.",
     ).optional(),
     problem: string("Why the repository could not be read. The list is then the last one that was read.").optional(),
+    damage: string("For an administrator: the one of `warnings` that the last check of the repository reported.").optional(),
     warnings: array(string("A sentence."), "For an administrator: what is wrong with the cluster's backups.").optional(),
   },
   "A list of volume backups.",

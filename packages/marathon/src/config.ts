@@ -39,6 +39,8 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly envVarsPrefix?: string;
   /** The platforms of each stored image, by its ID. */
   readonly imagePlatforms?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The IDs of the stored images and the paths of the project files that are being restored from the backup repository. */
+  readonly restoringContent?: Readonly<Record<string, true>> | undefined;
   /** The content of --cluster_network. It is null if Marathon's own machine lacks the network, which other machines may have. */
   readonly network?: MachineNetwork | null | undefined;
   readonly defaultNetworkName?: string;

@@ -26,7 +26,7 @@ export const marathonCoreFlags = {
     "backup_repository",
     "string",
     undefined,
-    "The restic repository for backups of volumes: s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH, or a directory that all machines share",
+    "The restic repository for backups of volumes: s3:https://HOST/BUCKET, rest:https://HOST/PATH, sftp:USER@HOST:/PATH, or a directory that all machines share",
   ),
   backupSchedule: flag("backup_schedule", "string", "0 3 * * *", "When volumes are backed up: a cron expression in UTC, or off"),
   backupKeepLast: flag("backup_keep_last", "int", "7", "Number of latest backups of a volume to keep", keptBackups),

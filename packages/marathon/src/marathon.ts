@@ -1,6 +1,7 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
 import { continueChange, performWrite, queueChange, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
+import { onImagesChanged } from "./api/images-changed.ts";
 import { onSecretKeysChanged, storeReencryption } from "./api/rotate-secret-keys.ts";
 import { recordUsage } from "./autoscale/instance-usage.ts";
 import { recordRequestRates } from "./autoscale/request-rates.ts";
@@ -150,8 +151,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
     case "networkChanged":
       return onNetworkChanged(turn, event.network);
     case "imagesChanged":
-      turn.state.config = { ...turn.state.config, imagePlatforms: event.platforms };
-      return void turn.state.agents.revision++;
+      return onImagesChanged(turn, event);
     case "acmeRecordChanged":
       storeAcmeChange(turn, event.change);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });

@@ -51,7 +51,11 @@ export type MarathonEvent =
   /** The --cluster_network file has changed. */
   | { readonly kind: "networkChanged"; readonly network: MachineNetwork | null }
   /** An image has been stored or removed. */
-  | { readonly kind: "imagesChanged"; readonly platforms: MarathonConfig["imagePlatforms"] }
+  | {
+      readonly kind: "imagesChanged";
+      readonly platforms: MarathonConfig["imagePlatforms"];
+      readonly restoring?: MarathonConfig["restoringContent"];
+    }
   /** The server has seen an image of PostgreSQL. `digests` includes its ID. */
   | { readonly kind: "postgresInspected"; readonly digests: readonly string[]; readonly version: string }
   /** The --secret_key_file has changed. The first key encrypts. */

@@ -34,6 +34,19 @@ test.each<[string, string, (image: string) => object]>([
   expect([...contentUses(c.marathon.state)][0]).toMatchObject({ isCurrent: true, images: [{ name: "shop/web", id }] });
 });
 
+test("only the tasks whose image is being restored wait for it", () => {
+  const [c, platforms] = [clusterOf("linux/arm64"), { [id]: ["linux/arm64"] }];
+  c.dispatch({ kind: "imagesChanged", platforms, restoring: { [id]: true } });
+  for (const one of [app(pinned), sleepApp("/other", 1)]) c.http("POST", "/v2/apps", one);
+  c.http("POST", "/v1/runs", { id: "run", run: { ...size, cmd: "x", docker: { image: pinned } } });
+  c.advance(30_000);
+  expect(c.tasks.size).toBe(1);
+  expect(c.http("GET", "/v2/apps/web/explain").json.causes).toMatchObject([{ kind: "waitsForContent" }]);
+  c.dispatch({ kind: "imagesChanged", platforms });
+  c.advance(10_000);
+  expect(c.tasks.size).toBe(3);
+});
+
 test("a one-off run that has finished does not keep its image in use", () => {
   const c = clusterOf("linux/arm64");
   c.http("POST", "/v1/runs", { id: "web", run: { ...size, cmd: "x", docker: { image: pinned } } });

@@ -12,6 +12,8 @@ export interface TransferDriverParts {
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly authorization: (() => string) | undefined;
   readonly repository: () => Promise<BackupRepository>;
+  /** Returns the tags to save a backup with. @throws if the backup might not be restorable */
+  readonly approveBackup?: (tags: readonly string[]) => readonly string[];
   /** Runs beside a backup, which is done only when this has resolved. The result is a warning. */
   readonly saveCluster?: (tags: readonly string[], signal: AbortSignal) => Promise<string | undefined>;
   readonly feed: (event: MarathonEvent) => void;
@@ -137,10 +139,13 @@ export class TransferDriver {
       return { transfer, source: { address, grant } };
     }
     if (transfer.kind !== "backup" && transfer.kind !== "restore") return { transfer };
-    const repository = await this.#parts.repository().catch((error: unknown) => {
+    try {
+      const repository = await this.#parts.repository();
+      if (transfer.kind !== "backup") return { transfer, repository };
+      return { transfer: { ...transfer, tags: this.#parts.approveBackup?.(transfer.tags) ?? transfer.tags }, repository };
+    } catch (error) {
       throw new PermanentError(errorMessage(error));
-    });
-    return { transfer, repository };
+    }
   }
 
   async #addressOf(agentId: string): Promise<string> {

@@ -3,6 +3,7 @@ import { isUnblocked } from "../launch-queue/launchable-apps.ts";
 import { clusterCapacity, instanceAmounts } from "../matching/agent-capacity.ts";
 import { type ActiveRun, inQueueOrder } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
+import { needsContent } from "../runspec/stored-images.ts";
 import { viewOf } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -75,6 +76,7 @@ function reasonOf(now: ReadContext, { active: { spec }, position }: Entry, fitsC
   const { state, nowMs } = now;
   if (!state.isSubscribed) return "notConnected";
   if (unavailableSecrets(state, spec)) return "secrets";
+  if (needsContent(spec, state.config.restoringContent)) return "content";
   if (delayLeftMs(state.queue.get(spec.id), spec, nowMs) > 0) return "backoff";
   if (!isUnblocked(now, spec)) return "ranksStopping";
   if (!fitsCluster) return "noAgent";

@@ -31,6 +31,7 @@ export const listVolumeBackups: Read = (state, _params, request) => {
     hasRepository: state.config.backupRepository !== undefined,
     readAt: state.backups.readAtMs === undefined ? undefined : timestampOf(state.backups.readAtMs),
     problem: state.backups.problem,
+    damage: canView("/") ? state.backups.check?.problem : undefined,
     warnings: warningsOf(state, canView),
   });
 };
@@ -57,6 +58,7 @@ function warningsOf({ backups }: MarathonState, canView: CanView): string[] {
   return [
     backups.problem ?? [],
     backups.check?.problem ?? [],
+    backups.warnings ?? [],
     backups.retentionProblem === undefined ? [] : `Expired backups were not deleted. ${backups.retentionProblem}`,
     overdue === 0 ? [] : `${have(overdue)} no recent backup. See \`mesolite volumes\``,
     pending === 0 ? [] : `${have(pending)} not been restored yet since the cluster was rebuilt. See \`mesolite volumes\``,

@@ -2,6 +2,7 @@ import { retire } from "../instances/update-instance.ts";
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { hasLiveTask, isScheduled, type Instance } from "../model/instance.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
+import { needsContent } from "../runspec/stored-images.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import { type Coverage, offerTimeoutMs } from "../state/coverage.ts";
@@ -94,6 +95,7 @@ export function isLaunchBlocked({ state, nowMs }: Turn, app: App): boolean {
     !state.isSubscribed ||
     launchTokensLeft(state) <= 0 ||
     delayLeftMs(state.queue.get(app.id), app, nowMs) > 0 ||
+    needsContent(app, state.config.restoringContent) ||
     unavailableSecrets(state, app) !== undefined
   );
 }

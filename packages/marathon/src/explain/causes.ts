@@ -13,6 +13,7 @@ import { counts, isHealthy, isStopping, isNew, isScheduled, isUnreachable, type 
 import type { MoveRecord } from "../model/move.ts";
 import { maxConcurrentInstances } from "../model/replace.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
+import { needsContent } from "../runspec/stored-images.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
@@ -375,6 +376,7 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
   if (backoff && leftMs > 0) causes.push({ kind: "backingOff", leftMs, delayMs: backoff.delayMs, failures: backoff.failures });
   const lacking = unavailableSecrets(state, app);
   if (lacking) causes.push(lacking);
+  if (needsContent(app, state.config.restoringContent)) causes.push({ kind: "waitsForContent" });
   const obstacle = volumeObstacle(state, app);
   // `dataCauses` reports a lost volume.
   if (obstacle && obstacle.why !== "lost") causes.push({ kind: "namedVolume", ...obstacle });

@@ -23,6 +23,7 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
   waiting: [
     "notConnected",
     "waitsForSecrets",
+    "waitsForContent",
     "waitsForVolumeOperation",
     "newerVolumeCopy",
     "oldVolumeCopy",

@@ -54,6 +54,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${cause.failures > 1 ? `tasks exited ${cause.failures} times in a row` : "a task exited"}, so the next launch is delayed for another ${spanText(cause.leftMs)} (current backoff: ${spanText(cause.delayMs)})`;
     case "waitsForSecrets":
       return secretsText(cause);
+    case "waitsForContent":
+      return "Its image or its project files are being restored from the backup repository";
     case "noLaunchTokens":
       return "Marathon has reached its launch rate limit and is waiting for launched tasks to start";
     case "atOverCapacity":

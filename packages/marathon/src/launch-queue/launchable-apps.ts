@@ -1,6 +1,7 @@
 import { hasLiveTask, isScheduled } from "../model/instance.ts";
 import { type ActiveRun, inQueueOrder, isFailing, retryDeadlineMs } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
+import { needsContent } from "../runspec/stored-images.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -63,6 +64,7 @@ export function isUnblocked({ state, nowMs }: ReadContext, spec: App): boolean {
   if (run && nowMs >= retryDeadlineMs(run) && isFailing(run, state.instances.ofApp(spec.id).filter(hasLiveTask), nowMs))
     return false;
   if (run?.job.gang && state.instances.tallyOf(spec.id).scheduled < (run.job.parallelism ?? 1)) return false;
+  if (needsContent(spec, state.config.restoringContent)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }
 

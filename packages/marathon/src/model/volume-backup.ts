@@ -43,6 +43,8 @@ export interface BackupsCheckedEvent {
   readonly listing?: { readonly backups: readonly SavedBackup[]; readonly recorded: number } | undefined;
   readonly problem?: string | undefined;
   readonly retentionProblem?: string | undefined;
+  /** Further problems for an administrator. They name no volume. */
+  readonly warnings?: readonly string[] | undefined;
   /** The driver waits for the running backups to finish, in order to delete expired ones. */
   readonly holdsSchedule?: boolean | undefined;
   readonly cleaner?: string | undefined;
@@ -54,8 +56,8 @@ export function tagValues(tags: readonly string[], key: string): readonly string
   return tags.flatMap((tag) => (tag.startsWith(`${key}=`) ? tag.slice(key.length + 1) : []));
 }
 
-/** An agent accepts no more. */
-const maxTags = 256;
+/** An agent accepts 256, and the driver adds a signature. */
+const maxTags = 255;
 
 /** The `target` tags are for people who use `restic snapshots --tag`. */
 export function backupTags({ cluster, isScheduled, volumes }: Omit<SavedBackup, "id" | "timeMs">): string[] {

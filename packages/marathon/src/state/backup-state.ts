@@ -38,6 +38,7 @@ export interface BackupState {
   readAtMs?: number;
   problem?: string | undefined;
   retentionProblem?: string | undefined;
+  warnings?: readonly string[] | undefined;
   /** The wall-clock time of the last check. */
   checkedAtMs: number;
   /** Keyed by `BackupSubject.uuid`. */

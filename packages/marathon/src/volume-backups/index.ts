@@ -11,3 +11,4 @@ export { repositoryProblem } from "./plan-backup.ts";
 export { expiredClusterBackups, expiredVolumeBackups } from "./retention.ts";
 export { backupScheduleProblem } from "./backup-schedule-problem.ts";
 export type { RepositoryCheck } from "../model/repository-check.ts";
+export { nextAfter } from "../runspec/job/cron-schedule.ts";

@@ -24,6 +24,7 @@ export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: 
   backups.checkedAtMs = turn.nowMs + state.jobs.cron.aheadMs;
   backups.problem = event.problem;
   backups.retentionProblem = event.retentionProblem;
+  backups.warnings = event.warnings;
   if (backups.cleaner !== event.cleaner) turn.persist(storeKeys.repositoryCleaner, event.cleaner);
   backups.cleaner = event.cleaner;
   if (event.check) {

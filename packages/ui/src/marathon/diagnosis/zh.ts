@@ -166,6 +166,7 @@ export const cause = renderer<Cause, "kind">("kind", {
   notConnected: () => "Marathon 未连接到 Mesos 主节点",
   backingOff: ({ failures, leftMs, delayMs }) =>
     `任务${failures > 1 ? `已连续退出 ${failures} 次` : "已退出"}，将在 ${span(leftMs)}后再次启动（当前退避时间为 ${span(delayMs)}）`,
+  waitsForContent: () => "正在从备份仓库恢复其镜像或项目文件",
   noLaunchTokens: () => "Marathon 已达到启动速率上限，正在等待已启动的任务进入运行状态",
   waitsForSecrets: ({ missing, closed }) =>
     [
