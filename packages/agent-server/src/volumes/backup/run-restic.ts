@@ -5,10 +5,12 @@ import { resticCommand, ResticError, resticError, watchRepository } from "@mesol
 import { type ConfinedCommand, runConfined } from "../run-confined.ts";
 import { type TransferContext, TransferError } from "../transfer-context.ts";
 
-interface ResticRun extends Pick<ConfinedCommand, "args" | "volumes"> {
+interface ResticRun extends Pick<ConfinedCommand, "args" | "volumes" | "environment"> {
   readonly onLine?: (line: string) => void;
   /** Whether it is acceptable that some files cannot be read. */
   readonly maySkipFiles?: boolean;
+  /** The volumes in which files may vanish. */
+  readonly liveNames?: readonly string[];
 }
 
 export interface ResticProcess {
@@ -33,8 +35,8 @@ export async function withRestic<T>(
     // The files with the credentials are removed with this directory.
     const tempDir = await context.scratch();
     const command = await resticCommand(repository, { cacheDir: `${context.workDir}/restic-cache`, tempDir });
-    const environment = { ...command.env, TMPDIR: tempDir, RESTIC_PROGRESS_FPS: "2" };
-    return await use(({ args, volumes, onLine = () => {}, maySkipFiles }) => {
+    const common = { ...command.env, TMPDIR: tempDir, RESTIC_PROGRESS_FPS: "2" };
+    return await use(({ args, volumes, environment, onLine = () => {}, maySkipFiles, liveNames = [] }) => {
       const stopping = new AbortController();
       const { signal } = stopping;
       context.signal.throwIfAborted();
@@ -45,13 +47,14 @@ export async function withRestic<T>(
         args: [...command.args, "--cleanup-cache", ...args],
         volumes,
         seesHost: true,
-        environment,
+        environment: { ...common, ...environment },
         signal,
         stopSignal: "SIGINT",
       });
       createInterface({ input: child.stdout }).on("line", onLine);
       // Otherwise restic would save a snapshot without the file, which would look like a good backup.
       createInterface({ input: child.stderr }).on("line", (line) => {
+        if (liveNames.some((name) => line.includes(`"item":"/volumes/${name}/`))) return;
         if (!maySkipFiles && line.includes('"message_type":"error"'))
           stopping.abort(new TransferError(`restic cannot read a file: ${line.slice(0, 500)}`));
       });
@@ -62,7 +65,9 @@ export async function withRestic<T>(
           stopping.abort();
         })
         .then(({ code, stderr }) => {
-          if (code !== 0 && !(code === incomplete && maySkipFiles)) throw resticError(repository, stderr);
+          if (code === 0 || (code === incomplete && (maySkipFiles || liveNames.length > 0))) return;
+          // The FIFO that holds a backup until its pause causes this line in each run.
+          throw resticError(repository, stderr.replaceAll(/^invalid signature in exclusion tagfile.*/gm, ""));
         });
       finished.catch(() => {}); // The caller may do other work first.
       return { pid: child.pid, finished, stop: () => stopping.abort() };
