@@ -82,6 +82,8 @@ export class FakeCluster {
   readonly reservations = new FakeReservations();
   /** The transfers that agents are running, by ID. A test reports their results. */
   readonly transfers = new Map<string, TransferOrder & { readonly operationId: string }>();
+  /** The kinds of transfers that succeed by themselves. */
+  readonly instantTransfers = new Set(["pull", "outdate"]);
   /** The roles that are at their quota limit, and are offered only their reservations and ports. */
   readonly rolesAtQuota = new Set<string>();
   /** If false, SUBSCRIBE calls get no response. */
@@ -454,6 +456,10 @@ export class FakeCluster {
         }
         return;
       case "startTransfer":
+        if (this.instantTransfers.has(effect.order.transfer.kind)) {
+          const ids = { operationId: effect.operationId, transferId: effect.order.id };
+          return void this.#inbox.push({ kind: "transferReported", ...ids, status: { state: "done", doneBytes: 0 } });
+        }
         return void this.transfers.set(effect.order.id, { ...effect.order, operationId: effect.operationId });
       case "endTransfer":
         return void this.transfers.delete(effect.id);
