@@ -30,11 +30,12 @@ import {
   scheme,
   secretKey,
   secrets,
+  spread,
   text,
   timestamp,
   unreachableStrategy,
   upgradeStrategy,
-  spread,
+  volumeBackup,
 } from "./definition-parts.ts";
 import { clusterPort, drainSeconds, expose } from "./expose.ts";
 import {
@@ -100,6 +101,9 @@ const volume = object(
     persistent: persistentVolume.optional(),
     named: namedVolume.optional(),
     files: uploadedFiles.optional(),
+    backup: volumeBackup
+      .describe("Includes a writable `hostPath` in the backups, and keeps the app on its machine. Mesolite only.")
+      .optional(),
     external: object(
       {
         name: string(

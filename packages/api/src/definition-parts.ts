@@ -208,7 +208,7 @@ function keptBackups(description: string): Schema<number | undefined> {
   return natural(description).max(100_000).optional("the cluster's setting");
 }
 
-const volumeBackup = object(
+export const volumeBackup = object(
   {
     enabled: boolean("Whether the volume is backed up on a schedule.").optional("`true`"),
     schedule: text("A cron expression in UTC, such as `0 3 * * *`.").optional("the cluster's setting"),
@@ -216,11 +216,15 @@ const volumeBackup = object(
     keepDaily: keptBackups("The number of days for which the last backup is kept."),
     keepWeekly: keptBackups("The number of weeks for which the last backup is kept."),
     keepMonthly: keptBackups("The number of months for which the last backup is kept."),
+    beforeMigration: boolean(
+      "Whether a migration that depends on the volume waits for a backup, and fails if that fails.",
+    ).optional("`false`"),
     before: text("A shell command that runs in the container before a backup.").max(8192).optional(),
     after: text("A shell command that runs in the container after a backup.").max(8192).optional(),
+    runIn: text("The name of the app or service that runs `before` and `after`.").optional("each writer that sets them"),
     timeoutSeconds: integer("The time limit for each of `before` and `after`.").min(1).max(86_400).optional(),
     maxPauseSeconds: natural(
-      "A backup or an export fails instead of pausing the containers for longer than this. With 0, they are never paused.",
+      "A backup or an export fails instead of pausing the containers for longer than this. With 0, they are never paused for this volume.",
     )
       .max(86_400)
       .optional("60"),

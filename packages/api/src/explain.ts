@@ -400,7 +400,7 @@ export const causeSchema = union(
     object(
       {
         kind: literal("migrating"),
-        waitsFor: enumOf(["exit", "previousRun", "dependency"], "The event that the migration is waiting for."),
+        waitsFor: enumOf(["exit", "previousRun", "dependency", "backup"], "The event that the migration is waiting for."),
         dependency: string("The dependency that is not running or not healthy.").optional(),
         appId,
         text,
@@ -565,7 +565,8 @@ export const causeSchema = union(
       {
         kind: literal("waitsForHostData"),
         ...hostData,
-        why: enumOf(["drained", "notOffered", "doesNotFit"], "Why the machine cannot run the instance."),
+        why: enumOf(["drained", "notOffered", "doesNotFit", "missing"], "Why the machine cannot run the instance."),
+        volumeId: string("For `missing`, the ID of the first path that a new machine lacks.").optional(),
         text,
       },
       "Instances are waiting for the machine that has the data of their writable host paths.",
@@ -607,6 +608,19 @@ export const causeSchema = union(
     object(
       { kind: literal("oldVolumeCopy"), host, volumeId: string("The ID of the old copy."), text },
       "Marathon's restored state has an old copy of a volume, and the agent with the newer copy is absent.",
+    ),
+    object(
+      { kind: literal("divergedCopy"), host, volumeId: string("The ID of the old copy."), text },
+      "An old copy of a volume was written after its replacement.",
+    ),
+    object(
+      {
+        kind: literal("waitsForMigration"),
+        migration: string("The ID of the migration."),
+        hasFailed: boolean("Whether it has failed."),
+        text,
+      },
+      "Instances start when a migration has run on restored or imported data.",
     ),
     object({ kind: literal("quotaLimit"), ...quota }, "Launching another task would exceed the role's quota limit."),
     object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),

@@ -1,20 +1,28 @@
 import { array, boolean, enumOf, type Infer, number, object, string } from "./schema.ts";
 import { timestamp } from "./definition-parts.ts";
 
-const kind = enumOf(["move", "backup", "restore", "export", "import"], "What the operation does.");
+const kind = enumOf(
+  ["move", "backup", "restore", "export", "import", "verify", "download"],
+  "What the operation does. `verify` restores a backup to a scratch directory. `download` is an export of one path in a backup.",
+);
 
 export const volumeOperationRequestSchema = object(
   {
     kind,
     target: string("The ID of an app, pod or job, the full name of a named volume, or the ID of a volume or its beginning."),
     to: string(
-      "For a move, a restore or an import: the machine name, host name or ID of the agent. By default, Marathon chooses one.",
+      "For a move, a restore, an import, a verification or a download: the machine name, host name or ID of the agent. By default, Marathon chooses one.",
     ).optional(),
     from: string(
       "For a restore: whose backup to use, in the form of `target`. The default is `target`. An unused volume that is named by its ID is copied directly.",
     ).optional(),
-    at: timestamp("For a restore: use the latest backup at or before this time.").optional(),
-    backup: string("For a restore: the ID of the backup, or its beginning.").optional(),
+    at: timestamp("For a restore, a verification or a download: use the latest backup at or before this time.").optional(),
+    backup: string("Instead of `at`: the ID of the backup, or its beginning.").optional(),
+    path: string("For a download: a file or directory, as a path in the container or relative to the volume.").optional(),
+    skipMigrations: boolean("For a restore or an import: start the services without running their migrations again.").optional(),
+    machineIsOff: boolean(
+      "For a restore or an import: whether the volumes' machine may be assumed to be off if it is unreachable. With `false`, the operation fails instead.",
+    ).optional("`true`"),
   },
   "A request to move, back up, restore, export or import volumes.",
 ).named("VolumeOperationRequest");
@@ -26,17 +34,25 @@ export const volumeOperationSchema = object(
     target: string("The app, pod, job or named volume."),
     volumeIds: array(string("An ID."), "The volumes that are read or replaced."),
     stops: array(string("An ID."), "The apps, pods and jobs that stop and start again."),
+    migrations: array(string("An ID."), "The migrations that run again on the new data.").optional(),
+    unreachableMachine: string(
+      "In a dry run: the machine whose tasks cannot be stopped, and which must therefore be off.",
+    ).optional(),
     from: string("The machine that has the volumes at the start.").optional(),
     to: string("The machine that gets the new volumes.").optional(),
     step: enumOf(
       ["planned", "waiting", "reserving", "copying", "stopping", "finishing", "starting", "done", "failed", "cancelled"],
       "The progress. `planned` is the result of a dry run. An export or import accepts the request for its content from `copying` on.",
     ),
-    message: string("What the operation waits for, or why it failed.").optional(),
+    message: string("What the operation waits for, or why it failed. For a dry run or a success, a warning.").optional(),
     doneBytes: number("The bytes that the step has processed.").optional(),
     totalBytes: number("The bytes that the step has to process.").optional(),
     backup: object(
-      { id: string("Its ID."), time: timestamp("Its time.") },
+      {
+        id: string("Its ID."),
+        time: timestamp("Its time."),
+        release: number("The release of its project at that time.").optional(),
+      },
       "The backup that was saved or is restored.",
     ).optional(),
     isScheduled: boolean("The backup schedule started the operation.").optional(),

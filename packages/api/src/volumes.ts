@@ -4,6 +4,11 @@ import { timestamp } from "./definition-parts.ts";
 export const volumeSchema = object(
   {
     id: string("The ID of the volume."),
+    kind: enumOf(
+      ["hostPath", "external"],
+      "Present for a place that Marathon does not manage. `containerPath` is then its path on the machine or its name.",
+    ).optional(),
+    isUnsaved: boolean("The volume is not part of the scheduled backups.").optional(),
     name: string("The full name of a named volume, such as `/shop/media`. A volume of one instance has none.").optional(),
     usedBy: array(string("An ID."), "The apps, pods and jobs that mount a named volume.").optional(),
     files: object(
@@ -21,6 +26,7 @@ export const volumeSchema = object(
     isUnlimited: boolean("The volume has no size limit, and `sizeMiB` is only what it reserves.").optional(),
     isNearlyFull: boolean("The data is close to the size limit.").optional(),
     lastBackupAt: timestamp("The time of the latest backup.").optional(),
+    lastVerifiedAt: timestamp("When a backup last passed a verification.").optional(),
     lacksBackup: boolean("The volume should have a recent backup, and has none.").optional(),
     operationId: string("The operation that is working on the volume.").optional(),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
@@ -43,6 +49,10 @@ export const volumeSchema = object(
       "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",
     ),
     retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
+    divergence: enumOf(
+      ["unknown", "written"],
+      "For a copy that was replaced while its machine was unreachable. `written`: it has changed since, so it may have data that no other copy has.",
+    ).optional(),
     retainedBecause: enumOf(
       ["appRemoved", "restored", "imported", "discovered", "dropped", "moved", "replaced", "unfinished"],
       "Why the volume has no owner.",

@@ -3,13 +3,26 @@
  * idempotent, `GET` returns its status, and `DELETE` stops it. An agent forgets its transfers when it restarts.
  * With `?waitMs=N`, the `GET` responds when the transfer ends, or after that time. A `PUT` repeats a transfer whose failure is retryable.
  *
- * `PUT /volumes/outdated?id=PERSISTENCE_ID` marks an old copy. Transfers can still read it, but no container starts on it.
+ * `PUT /volumes/outdated?id=PERSISTENCE_ID` marks an old copy. Transfers can still read it, but no container starts on it. With
+ * `ageMs`, the agent also finds out whether the copy was written in that time, or is written later.
+ *
+ * `POST /volumes/host-paths` takes a list of {@link HostPathQuery}, and returns those whose data the agent has.
  */
+import type { DockerSpec } from "./container.ts";
 
 /** A persistent volume of one agent. */
 export interface VolumeLocation {
   readonly role: string;
   readonly persistenceId: string;
+  /** Set if a backup or an export reads this directory of the machine instead. */
+  readonly hostPath?: string | undefined;
+}
+
+export interface HostPathQuery {
+  /** A host path, or the name of a local Docker volume. */
+  readonly path: string;
+  /** The agent on which the data was written. */
+  readonly agentId: string;
 }
 
 export interface BackupRepository {
@@ -56,7 +69,42 @@ export interface BackupTransfer {
 
 export interface RestoreTransfer {
   readonly kind: "restore";
-  readonly volumes: readonly { readonly snapshotId: string; readonly name: string; readonly to: VolumeLocation }[];
+  readonly volumes: readonly (SavedData & { readonly to: VolumeLocation })[];
+}
+
+/** One volume of a snapshot. */
+export interface SavedData {
+  readonly snapshotId: string;
+  readonly name: string;
+}
+
+/** The first pass restores the data beside the host path. The final one exchanges the directories, and keeps the old one. */
+export interface HostRestoreTransfer extends SavedData {
+  readonly kind: "hostRestore";
+  readonly path: string;
+  /** The same in both passes. */
+  readonly key: string;
+  readonly isFinal: boolean;
+}
+
+/** Restores each volume into a scratch directory, and compares the files with the snapshot. */
+export interface VerifyTransfer {
+  readonly kind: "verify";
+  readonly volumes: readonly SavedData[];
+}
+
+/** Serves one file of a snapshot like an export, or one directory as a tar file. */
+export interface DownloadTransfer extends SavedData {
+  readonly kind: "download";
+  /** Relative to the volume. */
+  readonly path: string;
+}
+
+/** Gets an image as a launch would. */
+export interface PullTransfer extends Pick<DockerSpec, "image" | "forcePullImage" | "imageIds" | "owner"> {
+  readonly kind: "pull";
+  /** The name of the secret for `TransferRequest.pullConfig`. */
+  readonly secret?: string | undefined;
 }
 
 /** Waits for a tar file at `PUT /volumes/transfers/ID/content`. */
@@ -77,12 +125,23 @@ export interface ExportTransfer {
 }
 
 /** A request from Marathon's core. It contains no address and no secret. */
-export type Transfer = CopyTransfer | BackupTransfer | RestoreTransfer | ImportTransfer | ExportTransfer;
+export type Transfer =
+  | CopyTransfer
+  | BackupTransfer
+  | RestoreTransfer
+  | ImportTransfer
+  | ExportTransfer
+  | HostRestoreTransfer
+  | VerifyTransfer
+  | DownloadTransfer
+  | PullTransfer;
 
 /** The body of the `PUT` request. */
 export interface TransferRequest {
   readonly transfer: Transfer;
-  /** For a backup or a restore. */
+  /** For a pull: a Docker config with the credentials for the registry. */
+  readonly pullConfig?: string | undefined;
+  /** For a transfer that saves or reads a snapshot. */
   readonly repository?: BackupRepository | undefined;
   /** For a copy: the address of the source agent, and its response to `POST /volumes/grants` with the transfer as the body. */
   readonly source?: { readonly address: string; readonly grant: string } | undefined;

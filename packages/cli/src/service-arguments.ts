@@ -7,9 +7,20 @@ import type { Accepted } from "./compose/resolve-service.ts";
 const commandsAccepting: Readonly<Record<Accepted, readonly string[]>> = {
   app: ["exec", "explain", "history", "kill", "logs", "port-forward", "promote", "remove", "restart", "scale"],
   group: ["apps", "deployments", "events", "get", "networks", "ps", "rebalance", "rollback", "services", "versions"],
-  volume: ["backup", "backups", "cancel", "export", "import", "list", "move", "operations", "resize", "restore"].map(
-    (name) => `volumes ${name}`,
-  ),
+  volume: [
+    "backup",
+    "backups",
+    "cancel",
+    "download",
+    "export",
+    "import",
+    "list",
+    "move",
+    "operations",
+    "resize",
+    "restore",
+    "verify",
+  ].map((name) => `volumes ${name}`),
   job: ["job run", "job schedule", "job show", "job stop"],
 };
 

@@ -364,9 +364,10 @@ export class MarathonClient {
       this.write("PUT", `/v2/volumes/${encodeSegment(id)}/size`, { ...options, body: { sizeMiB } }),
     backups: ({ target, signal }: TargetOptions = {}): Promise<api.Infer<typeof api.volumeBackupListSchema>> =>
       this.connection.get("/v2/volume-backups", { signal, query: { target } }),
-    /** `app` limits the list to an app, a pod or a group. */
-    list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>
-      (await this.connection.get<api.VolumeList>("/v2/volumes", { signal, query: { app } })).volumes,
+    /** `app` limits the list to an app, a pod or a group. `all` adds host paths and external volumes. */
+    list: async ({ app, all, signal }: CallOptions & { readonly app?: string; readonly all?: true } = {}): Promise<
+      readonly api.Volume[]
+    > => (await this.connection.get<api.VolumeList>("/v2/volumes", { signal, query: { app, all } })).volumes,
     /** The images that last wrote the data of a Compose project. */
     keptImages: async (group: string, { signal }: CallOptions = {}): Promise<readonly api.KeptImage[]> =>
       (await this.connection.get<{ images: readonly api.KeptImage[] }>("/v2/kept-images", { signal, query: { group } })).images,

@@ -7,6 +7,7 @@ import {
   entriesOf,
   field,
   itemsOf,
+  jsonOf,
   mibOf,
   optionalField,
   requiredField,
@@ -30,6 +31,8 @@ export interface Mount {
   readonly isReadOnly: boolean;
   readonly isNoCopy?: boolean | undefined;
   readonly subpath?: string | undefined;
+  /** The backup settings of a path on the agent. */
+  readonly backup?: unknown;
   readonly tmpfsOptions?: string | undefined;
   readonly access?: { readonly mode?: number | undefined; readonly uid?: number | undefined; readonly gid?: number | undefined };
 }
@@ -53,7 +56,7 @@ export function readMounts(project: Project): ReadonlyMap<string, readonly Mount
           throw new InvalidValue(node, "forms a cycle, or has more than 20 levels");
         return visit(link.name, link.service, [...chain, name])
           .filter(({ type }) => type !== "tmpfs")
-          .map((mount) => ({ ...mount, isNoCopy: true, isReadOnly: mount.isReadOnly || link.isReadOnly }));
+          .map((mount) => ({ ...mount, isNoCopy: true, backup: undefined, isReadOnly: mount.isReadOnly || link.isReadOnly }));
       });
       const mounts = byTarget([...inherited, ...ownMounts(service, appId, project)]);
       if (mounts.length > maxMounts) throw new InvalidValue(service, `has more than ${maxMounts} mounts`);
@@ -115,7 +118,8 @@ function ownMounts(service: Node, appId: string, project: Project): readonly Mou
 
 /** Distinguishes local paths from those of the agents, also in a volume whose `driver_opts` make it a bind mount. */
 function withSource(mount: Mount, appId: string, project: Project): Mount {
-  const options = mount.type === "volume" ? field(field(field(project.root, "volumes"), mount.source), "driver_opts") : undefined;
+  const declaration = mount.type === "volume" ? field(field(project.root, "volumes"), mount.source) : undefined;
+  const options = field(declaration, "driver_opts");
   const device = /(^|,)r?bind(,|$)/.test(optionalField(options, "o", textOf) ?? "") ? field(options, "device") : undefined;
   if (mount.type !== "bind" && !device) return mount;
   const [node, source] = device ? [device, posix.join(textOf(device), mount.subpath ?? "")] : [mount.node, mount.source];
@@ -129,7 +133,8 @@ function withSource(mount: Mount, appId: string, project: Project): Mount {
       ? fromVariable("HOME", node, source, project)?.replace(/^/, "~")
       : source;
   if (!source.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, local ?? source, project) };
-  if (local === undefined || !project.localFiles) return { ...mount, type: "bind", source };
+  const backup = mount.backup ?? optionalField(field(declaration, "x-mesolite"), "backup", jsonOf);
+  if (local === undefined || !project.localFiles) return { ...mount, type: "bind", source, backup };
   // Earlier releases mounted that path of the agent, and the data is there.
   const deployed = project.cluster?.apps
     .get(appId)
@@ -194,7 +199,12 @@ function shortSyntax(node: Node, { problems }: Project): Mount {
 }
 
 function longSyntax(node: Node, { problems }: Project): Mount {
-  warnOfOtherKeys(node, ["type", "source", "target", "read_only", "volume", "tmpfs", "bind", "consistency"], problems);
+  warnOfOtherKeys(
+    node,
+    ["type", "source", "target", "read_only", "volume", "tmpfs", "bind", "consistency", "x-mesolite"],
+    problems,
+  );
+  warnOfOtherKeys(field(node, "x-mesolite"), ["backup"], problems);
   warnOfOtherKeys(field(node, "bind"), ["create_host_path", "selinux"], problems);
   warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy"], problems);
   warnOfOtherKeys(field(node, "tmpfs"), ["size", "mode"], problems);
@@ -211,6 +221,7 @@ function longSyntax(node: Node, { problems }: Project): Mount {
     isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
     isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
     subpath,
+    backup: optionalField(field(node, "x-mesolite"), "backup", jsonOf),
     tmpfsOptions: [
       optionalField(field(node, "tmpfs"), "size", (size) => `size=${mibOf(size)}m`) ?? [],
       optionalField(field(node, "tmpfs"), "mode", (mode) => `mode=${modeOf(mode).toString(8)}`) ?? [],

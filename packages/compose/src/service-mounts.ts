@@ -188,6 +188,11 @@ export function serviceMountsOf(
     const mode = isReadOnly ? "RO" : "RW";
     if (!containerPath.startsWith("/"))
       throw new InvalidValue(node, `the path in the container must be absolute, got "${containerPath}"`);
+    if (mount.backup !== undefined && type !== "bind")
+      problems.warn(
+        node,
+        "x-mesolite.backup is ignored here, because this is not an absolute path. Set it on a top-level volume",
+      );
     if (type === "secrets" || type === "configs") addDeclared(mount);
     else if (type === "tmpfs")
       parameters.push(["tmpfs", tmpfsOptions ? `${containerPath}:${tmpfsOptions}` : containerPath, node]);
@@ -198,7 +203,12 @@ export function serviceMountsOf(
           node,
           `the Docker socket shows only the containers of one machine, without their Compose names and labels${together.has(appId) ? ". The project therefore runs on one machine" : ""}`,
         );
-      volumes.push({ containerPath, hostPath: source, mode });
+      volumes.push({
+        containerPath,
+        hostPath: source,
+        mode,
+        ...(mount.backup !== undefined && mode === "RW" && { backup: mount.backup }),
+      });
     } else if (type === "shared")
       volumes.push({ containerPath, named: { name: sharedAnonymousName(source, containerPath), copyImage: !isNoCopy }, mode });
     else if (source === "") {

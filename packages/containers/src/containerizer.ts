@@ -13,7 +13,9 @@ import type {
   ContainerSpec,
   ContainerUsage,
   Exit,
+  ImageQuery,
   Limitation,
+  PullTransfer,
   RecoveredContainer,
   Result,
   SessionSpec,
@@ -82,6 +84,8 @@ export interface EngineStorage {
 export type ContainerSignal = "SIGTERM" | "SIGKILL";
 
 export interface Containerizer {
+  /** Pulls or loads an image ahead of its launch. */
+  prepareImage?(request: PullTransfer & Pick<ImageQuery, "pullConfig">, signal: AbortSignal): Promise<Result<unknown>>;
   /**
    * Creates the sandbox, fetches the URIs, and starts the container's command, if it has one. Resolves when the command is
    * running or is certain never to run.

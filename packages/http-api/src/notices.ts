@@ -3,6 +3,7 @@
 /** The kinds of notices, from most to least severe. */
 export const noticeKinds = [
   "dataLost",
+  "dataDiverged",
   "crashing",
   "failed",
   "unhealthy",

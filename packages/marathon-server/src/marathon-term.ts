@@ -4,13 +4,14 @@ import { errorMessage, ok } from "@mesolite/base";
 import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
   agentsWithVolumes,
-  unmarkedOldCopies,
+  hostPathQueries,
   listNotices,
   Marathon,
   type MarathonConfig,
   type MarathonEffect,
   type MarathonEvent,
   type ProbeEffect,
+  unmarkedOldCopies,
   withAcls,
   withSecretKeys,
   withSecretValues,
@@ -43,6 +44,7 @@ import { CertificateManager } from "./certificates/certificate-manager.ts";
 import { Webhooks } from "./events/webhooks.ts";
 import { EventBus } from "./events/event-bus.ts";
 import { exitStatus } from "./exit-status.ts";
+import { pullConfigOf } from "./images/image-route.ts";
 import { ImageStore } from "./images/image-store.ts";
 import { detectOldMarathon } from "./import/detect-old-marathon.ts";
 import { inSlices } from "./in-slices.ts";
@@ -212,10 +214,12 @@ export class MarathonTerm implements Term {
       },
       feed: (event) => this.#feed(event),
       warn: (message) => log.warn(message),
+      secretValue: (name) => pullConfigOf(this.#core.state, options, name),
     });
     this.#volumeWatch = new VolumeWatch({
       agentIds: (scope) => agentsWithVolumes(this.#core.state, scope),
-      unmarked: (agentId) => unmarkedOldCopies(this.#core.state, agentId),
+      unmarked: (agentId) => unmarkedOldCopies(this.#core.state, agentId, this.#runner.nowMs()),
+      hostPathQueries: () => hostPathQueries(this.#core.state),
       known: (agentId) => this.#core.state.volumes.reports.ofAgent(agentId),
       agentAddress,
       masterUrl: () => this.#client.masterUrl,

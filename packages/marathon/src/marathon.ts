@@ -31,6 +31,7 @@ import { onReadinessCheckDue, onReadinessProbed } from "./probes/readiness-check
 import { watchHealth } from "./probes/watch-health.ts";
 import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
+import { onHostPathsChecked } from "./scheduler/host-paths-checked.ts";
 import { onNetworkChanged } from "./scheduler/network-changed.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
 import { onVolumesMeasured } from "./scheduler/volumes-measured.ts";
@@ -143,6 +144,8 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return recordUsage(turn, event);
     case "volumesMeasured":
       return onVolumesMeasured(turn, event);
+    case "hostPathsChecked":
+      return onHostPathsChecked(turn, event);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "aclsChanged":

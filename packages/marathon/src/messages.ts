@@ -11,7 +11,7 @@ import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/ag
 import type { AgentInfo } from "./model/instance.ts";
 import type { BackupsCheckedEvent } from "./model/volume-backup.ts";
 import type { TransferOrder } from "./model/volume-operation.ts";
-import type { UploadChecks, VolumesMeasuredEvent } from "./model/volume-report.ts";
+import type { HostPathsCheckedEvent, UploadChecks, VolumesMeasuredEvent } from "./model/volume-report.ts";
 
 /** The input events of the Marathon core. */
 export type MarathonEvent =
@@ -38,6 +38,7 @@ export type MarathonEvent =
     }
   | UsageMeasuredEvent
   | VolumesMeasuredEvent
+  | HostPathsCheckedEvent
   | TransferReportedEvent
   | BackupsCheckedEvent
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }

@@ -16,7 +16,7 @@ import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/r
 import { timestampOf } from "./runspec/timestamp.ts";
 import { AppHistories } from "./state/app-histories.ts";
 import { newAutoscaleState } from "./state/autoscale-state.ts";
-import { newBackupState, type VolumeRecovery } from "./state/backup-state.ts";
+import { newBackupState, type Verification, type VolumeRecovery } from "./state/backup-state.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
 import type { Completion } from "./state/completions.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
@@ -99,6 +99,7 @@ export function recoverState(
       openedRepository: read(storeKeys.openedRepository) as string | undefined,
       recovery: read(storeKeys.volumeRecovery) as VolumeRecovery | undefined,
       cleaner: read(storeKeys.repositoryCleaner) as string | undefined,
+      verifications: new Map(all<Verification>(storeKeys.verification("")).map((one) => [one.uuid, one])),
       check: read(storeKeys.repositoryCheck) as RepositoryCheck | undefined,
     }),
     jobs: recoverJobs(all, config),
@@ -109,6 +110,7 @@ export function recoverState(
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     moves: newMoveState(all(storeKeys.move(""))),
     postgresVersions: new Map(read(storeKeys.postgresVersions) as [string, string][] | undefined),
+    dueMigrations: new Set(all<string>(storeKeys.dueMigration("/"))),
     hostPins: newHostPins(all(storeKeys.hostPin("/"))),
     replicas: new Map(all<ReplicaRecord>(storeKeys.replicas("/")).map((record) => [record.appId, record])),
     queue: new Map(),

@@ -3,7 +3,7 @@ import { updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { keepStableScale } from "./deployments/actions.ts";
 import { followOwner, withSidecars } from "./deployments/follow-owner.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
-import { settleMigration } from "./deployments/run-migration.ts";
+import { dropIfRemoved, settleMigration } from "./deployments/run-migration.ts";
 import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
@@ -57,6 +57,7 @@ function settleApps(turn: Turn): void {
     for (const appId of touched) {
       recordNotes(turn, appId);
       pinHosts(turn, appId);
+      dropIfRemoved(turn, appId);
       updateCoverage(turn, appId);
       updateAutoscaler(turn, appId);
       settleVolumes(turn, appId);

@@ -40,6 +40,8 @@ export const storeKeys = {
   openedRepository: "opened-repository",
   repositoryCleaner: "repository-cleaner",
   repositoryCheck: "repository-check",
+  verification: (uuid: string): string => `backup-verifications/${uuid}`,
+  dueMigration: (appId: string): string => `due-migrations${appId}`,
   volumeRecovery: "volume-recovery",
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**

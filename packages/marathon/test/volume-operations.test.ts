@@ -1,7 +1,6 @@
-import type { Volume, VolumeOperation } from "@mesolite/api";
+import type { VolumeOperation } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
 import { listNotices, restoredStore, runToCompletion, unmarkedOldCopies } from "../src/index.ts";
-import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { measure } from "./measured-volumes.ts";
 import {
@@ -391,7 +390,10 @@ describe.each([own("data"), named("a")])("a lost store that is restored from bef
     const [backup, { id, persistenceId }] = [new Map(c.store), volumes(c)[0]!];
     run(c, move);
     measure(c);
-    expect(["agent-0", "agent-1"].map((agentId) => unmarkedOldCopies(c.marathon.state, agentId))).toEqual([[persistenceId], []]);
+    expect(["agent-0", "agent-1"].map((agentId) => unmarkedOldCopies(c.marathon.state, agentId, c.nowMs))).toEqual([
+      [{ id: persistenceId }],
+      [],
+    ]);
     c.away.add("agent-1");
     crash(c);
     c.outcome = () => ["TASK_FAILED"]; // The agent refuses the launch.

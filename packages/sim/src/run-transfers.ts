@@ -2,6 +2,7 @@ import { Random } from "@mesolite/base";
 import { allVolumes, holderOf } from "@mesolite/marathon";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { volumesOf } from "./invariants/complete-copies.ts";
+import { MigratedData } from "./invariants/migrated-data.ts";
 import { Violation } from "./violation.ts";
 import { actOnNaming } from "./workloads/naming-operator.ts";
 import { actOnVolumes } from "./workloads/transfer-operator.ts";
@@ -27,6 +28,37 @@ export function runReleaseCopies(seed: number): number {
   return runWithFaults(seed, (draw, { leadingMarathon, clients }, atMs) =>
     actOnNaming(draw, leadingMarathon?.marathon?.state, clients.operators.marathon, atMs),
   );
+}
+
+/**
+ * Imports data into a database with a migration, under the same faults.
+ * @returns the number of imported volumes that were migrated
+ */
+export function runMigratedImports(seed: number): number {
+  const invariant = new MigratedData();
+  const container = { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", named: { name: "data", size: 8 } }] };
+  const apps = [
+    { id: "db", cmd: "run", container },
+    { id: "migrate", cmd: "finish 3000", lifecycle: "once", maxRetries: 100, dependencies: ["db"] },
+    { id: "web", cmd: "run", instances: 2, dependencies: ["migrate"] },
+  ].map((app) => ({ ...app, cpus: 0.1, mem: 32, maxLaunchDelaySeconds: 30 }));
+  const check = (world: World): void => {
+    const state = world.leadingMarathon?.marathon?.state;
+    if (state) invariant.check(state);
+    world.queue.after(500, () => check(world));
+  };
+  let isChecking = false;
+  runWithFaults(seed, (draw, world) => {
+    const { leadingMarathon: leader, clients } = world;
+    if (!isChecking) check(world);
+    isChecking = true;
+    clients.operators.marathon.writes.asked("*");
+    if (!leader?.marathon?.state.root.apps.has("/shop/web"))
+      leader?.request({ method: "PUT", path: "/v2/groups/shop", body: { apps } });
+    else if (draw.chance(0.2))
+      leader.request({ method: "POST", path: "/v2/volume-operations", body: { kind: "import", target: "/shop/db" } });
+  });
+  return invariant.count;
 }
 
 function runWithFaults(seed: number, act: (draw: Random, world: World, atMs: number) => void): number {

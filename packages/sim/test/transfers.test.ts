@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { runTransfers } from "../src/index.ts";
-import { runReleaseCopies } from "../src/run-transfers.ts";
+import { runMigratedImports, runReleaseCopies } from "../src/run-transfers.ts";
 
 test("volume operations leave one complete copy and never two writers", () => {
   expect([1, 2, 3].reduce((sum, seed) => sum + runTransfers(seed), 0)).toBeGreaterThan(10);
@@ -16,4 +16,12 @@ test("data follows into a named volume through failed copies, rollbacks and cras
 
 test.each([2, 3, 4, 5, 6, 7, 8, 10])("copies of releases, seed %i", { tags: ["slow"] }, (seed) => {
   expect(() => runReleaseCopies(seed)).not.toThrow();
+});
+
+test("imported data is migrated before its services start", () => {
+  expect(runMigratedImports(1)).toBeGreaterThan(1);
+});
+
+test.each([2, 3, 4, 5, 6, 7])("migrations of imported data, seed %i", { tags: ["slow"] }, (seed) => {
+  expect(() => runMigratedImports(seed)).not.toThrow();
 });

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { err } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import {
   canMountResolver,
@@ -162,7 +163,13 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   };
   const { limitsWarning } = chosen ?? {};
   return {
-    containerizer: { ...all, recover, destroy, close },
+    containerizer: {
+      ...all,
+      recover,
+      destroy,
+      close,
+      prepareImage: async (request, signal) => backends.docker?.prepareImage(request, signal) ?? err("the agent runs no images"),
+    },
     uploads: launching.uploads,
     clusterNetwork,
     fetches: () => launching.fetcher.statistics,

@@ -1,13 +1,16 @@
+import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage, type Transfer, type TransferRequest, unreachable, type VolumeLocation } from "@mesolite/base";
 import type { HttpRequest } from "@mesolite/net";
 import { exportArchive } from "./archive/export-archive.ts";
 import { importArchive } from "./archive/import-archive.ts";
 import { backupVolumes } from "./backup/backup-volumes.ts";
-import { restoreVolumes } from "./backup/restore-volumes.ts";
+import { sendFromBackup, verifyBackup } from "./backup/read-backup.ts";
+import { restoreInto, restoreVolumes } from "./backup/restore-volumes.ts";
 import { withStableView } from "./backup/stable-view.ts";
 import { copyVolumes } from "./copy/copy-volumes.ts";
 import { requireSpace } from "./free-space.ts";
+import { restoreHostPath } from "./host-restore.ts";
 import { type LocalVolume, type TransferContext, TransferError } from "./transfer-context.ts";
 import type { VolumeGuard } from "./volume-guard.ts";
 import { emptyVolume, syncVolume } from "./volume-scripts.ts";
@@ -27,12 +30,13 @@ const creationTimeoutMs = 10_000;
 /** Returns the volumes that a transfer writes to. */
 export function targetsOf(transfer: Transfer): readonly VolumeLocation[] {
   if (transfer.kind === "import") return [transfer.to];
+  if (transfer.kind === "hostRestore") return [{ role: "", persistenceId: transfer.path }];
   return transfer.kind === "copy" || transfer.kind === "restore" ? transfer.volumes.map(({ to }) => to) : [];
 }
 
 /** @returns the snapshot ID of a backup */
 export async function performTransfer(
-  { transfer, repository, source }: TransferRequest,
+  { transfer, repository, source, pullConfig }: TransferRequest,
   context: TransferContext,
   parts: TransferParts,
 ): Promise<string | undefined> {
@@ -61,6 +65,25 @@ export async function performTransfer(
       response.write(tail);
       return undefined;
     }
+    case "hostRestore":
+      await restoreHostPath(transfer, context, (path) =>
+        watchingSpace([path], context, parts, () => restoreInto([{ ...transfer, path }], repository!, context)),
+      );
+      return undefined;
+    case "verify":
+      return watchingSpace([await context.scratch()], context, parts, () => verifyBackup(transfer, repository!, context));
+    case "download": {
+      const { response } = await parts.content;
+      return watchingSpace([await context.scratch()], context, parts, () =>
+        sendFromBackup(transfer, repository!, response, context),
+      );
+    }
+    case "pull": {
+      const image = await context.containerizer.prepareImage?.({ ...transfer, pullConfig }, context.signal);
+      if (image?.ok === false)
+        throw new TransferError(`${hostname()} cannot get the image, so no task was stopped: ${image.error}`);
+      return undefined;
+    }
     default:
       return unreachable(transfer);
   }
@@ -75,15 +98,31 @@ async function fillTargets(
   const volumes = await waitForVolumes(targetsOf(transfer), context);
   if (new Set(volumes.map(({ path }) => path)).size < volumes.length) throw new TransferError("The request fills a volume twice");
   const isCopy = transfer.kind === "copy";
-  const checkSpace = (): Promise<unknown> => Promise.all(volumes.map(({ path }) => requireSpace(path, 0, context)));
   await guard.fill(volumes, contentOf(transfer), isCopy && transfer.isFinal, async () => {
     // A copy continues where the previous pass ended, and synchronizes the volumes itself.
     for (const { path } of isCopy ? [] : volumes) await emptyVolume(path, context.signal);
-    const timer = setInterval(() => void checkSpace().catch((error: unknown) => abort.abort(error)), spacePollIntervalMs);
-    await write().finally(() => clearInterval(timer));
+    await watchingSpace(
+      volumes.map(({ path }) => path),
+      context,
+      { abort },
+      write,
+    );
     for (const { path } of isCopy ? [] : volumes) await syncVolume(path, context.signal);
     return !isCopy || transfer.isFinal;
   });
+  return undefined;
+}
+
+/** Aborts the transfer before `write` has filled a disk. */
+async function watchingSpace(
+  paths: readonly string[],
+  context: TransferContext,
+  { abort }: Pick<TransferParts, "abort">,
+  write: () => Promise<void>,
+): Promise<undefined> {
+  const checkSpace = (): Promise<unknown> => Promise.all(paths.map((path) => requireSpace(path, 0, context)));
+  const timer = setInterval(() => void checkSpace().catch((error: unknown) => abort.abort(error)), spacePollIntervalMs);
+  await write().finally(() => clearInterval(timer));
   return undefined;
 }
 

@@ -3,7 +3,7 @@ import type { Launching } from "@mesolite/containers";
 import { type Acls, refusalText } from "@mesolite/http-api";
 import { type Handler, HttpError, type HttpRequest, jsonResponse, taken } from "@mesolite/net";
 import type { guardedApp } from "@mesolite/service";
-import { parseCopyTransfer, parseTransferRequest, parseUploadQuery } from "./parse-transfer.ts";
+import { parseCopyTransfer, parseHostPathQueries, parseTransferRequest, parseUploadQuery } from "./parse-transfer.ts";
 import type { Transfers } from "./transfers.ts";
 
 interface TransferAccess {
@@ -49,8 +49,16 @@ export function addTransferRoutes(app: ReturnType<typeof guardedApp>, transfers:
     return { status: 200 };
   });
   route("PUT", "outdated", async ({ query }) => {
-    await transfers.markOutdated(query.get("id") ?? "");
+    const ageMs = query.has("ageMs") ? Number(query.get("ageMs")) : undefined;
+    if (!Number.isFinite(ageMs ?? 0)) throw new HttpError(400, "ageMs must be a number of milliseconds");
+    await transfers.markOutdated(query.get("id") ?? "", ageMs);
     return { status: 204 };
+  });
+  route("POST", "host-paths", async (request) => {
+    const present = [];
+    for (const query of parseHostPathQueries(await request.readBody(maxBodyBytes)))
+      if (await transfers.hasHostData(query)) present.push(query);
+    return jsonResponse(present);
   });
   route("POST", "grants", async (request) => ({
     status: 200,

@@ -3,11 +3,19 @@ import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdir, readdir } from "node:fs/promises";
 import { promisify } from "node:util";
-import { isOutOfSpace, oneLine, type TransferRequest, type TransferStatus, type VolumeLocation } from "@mesolite/base";
+import {
+  type HostPathQuery,
+  isOutOfSpace,
+  oneLine,
+  type TransferRequest,
+  type TransferStatus,
+  type VolumeLocation,
+} from "@mesolite/base";
 import { allowEndlessBody, HttpError, type HttpRequest } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { Grants } from "./copy/grants.ts";
 import { diskFullError } from "./free-space.ts";
+import { hasHostData } from "./host-paths.ts";
 import { performTransfer, targetsOf } from "./perform-transfer.ts";
 import { type TransferContext, TransferError } from "./transfer-context.ts";
 import type { VolumeGuard } from "./volume-guard.ts";
@@ -60,8 +68,12 @@ export class Transfers {
     return this.#options.guard.volume(location).path;
   }
 
-  markOutdated(persistenceId: string): Promise<void> {
-    return this.#options.guard.markOutdated(persistenceId);
+  markOutdated(persistenceId: string, ageMs: number | undefined): Promise<void> {
+    return this.#options.guard.markOutdated(persistenceId, ageMs);
+  }
+
+  hasHostData(query: HostPathQuery): Promise<boolean> {
+    return hasHostData(this.#options.workDir, query);
   }
 
   /** @throws HttpError */
@@ -157,7 +169,7 @@ export class Transfers {
     const subject = `Volume ${kind} ${oneLine(id, 200)}`;
     const cleanups: (() => void)[] = [() => clearTimeout(entry.idleTimer)];
     const content = new Promise<HttpRequest>((attach, reject) => {
-      if (kind !== "import" && kind !== "export") return;
+      if (kind !== "import" && kind !== "export" && kind !== "download") return;
       entry.content = { method: kind === "import" ? "PUT" : "GET", attach };
       const timer = setTimeout(() => reject(new TransferError(`No client connected within ${idleText}`)), idleTimeoutMs);
       cleanups.push(() => clearTimeout(timer));

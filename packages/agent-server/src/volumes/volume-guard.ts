@@ -13,7 +13,9 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ContainerSpec, type VolumeLocation, volumesOf } from "@mesolite/base";
 import type { Containerizer, LaunchOutcome } from "@mesolite/containers";
+import { replaceFile } from "@mesolite/runtime/replace-file";
 import type { ExtraDisks } from "./extra-disks.ts";
+import { hostPathProblem, isBelow, requirePlainDirectory } from "./host-paths.ts";
 import { type LocalVolume, TransferError, type VolumeUser } from "./transfer-context.ts";
 import { isEmptyVolume } from "./volume-scripts.ts";
 
@@ -28,6 +30,7 @@ interface Container {
 const destroyTimeoutMs = 10_000;
 
 export class VolumeGuard {
+  readonly #workDir: string;
   readonly #dir: string;
   readonly #volumes: () => readonly LocalVolume[];
   readonly #disks: ExtraDisks | undefined;
@@ -41,15 +44,20 @@ export class VolumeGuard {
 
   constructor(workDir: string, volumes: () => readonly LocalVolume[], disks?: ExtraDisks) {
     this.#disks = disks;
+    this.#workDir = workDir;
     this.#dir = `${workDir}/volumes/transfers`;
     this.#volumes = volumes;
   }
 
-  volume({ role, persistenceId }: VolumeLocation): LocalVolume {
-    const volume = this.#volumes().find((one) => one.role === role && one.persistenceId === persistenceId);
+  volume({ role, persistenceId, hostPath }: VolumeLocation): LocalVolume {
+    if (hostPath !== undefined) requirePlainDirectory(this.#workDir, hostPath);
+    const volume =
+      hostPath !== undefined
+        ? { role, persistenceId, hostPath, path: hostPath }
+        : this.#volumes().find((one) => one.role === role && one.persistenceId === persistenceId);
     // The request may overtake the operation that creates the volume.
     if (!volume) throw new TransferError(`The agent on ${hostname()} has no volume ${persistenceId}`, true);
-    const problem = this.diskProblem(volume);
+    const problem = hostPath === undefined ? this.diskProblem(volume) : hostPathProblem(this.#workDir, hostPath);
     if (problem !== undefined) throw new TransferError(`${hostname()}: ${problem}`);
     if (!existsSync(volume.path)) throw new TransferError(`The directory ${volume.path} is missing on ${hostname()}`);
     return volume;
@@ -133,11 +141,12 @@ export class VolumeGuard {
   }
 
   /** Records that another copy has replaced the volume, so that a Marathon with a restored state cannot start a task on it. */
-  async markOutdated(persistenceId: string): Promise<void> {
+  async markOutdated(persistenceId: string, ageMs?: number): Promise<void> {
     for (const volume of this.#volumes().filter((one) => one.persistenceId === persistenceId)) {
       if (await mkdir(this.#dir, { recursive: true })) await syncPath(dirname(this.#dir));
-      await writeFile(`${this.stateDir(volume)}.outdated`, "");
-      await syncPath(this.#dir);
+      await replaceFile(`${this.stateDir(volume)}.outdated`, ageMs === undefined ? "" : String(Date.now() - ageMs), {
+        durability: "full",
+      });
     }
   }
 
@@ -153,7 +162,7 @@ export class VolumeGuard {
       launch: (spec, attempt, progress) => {
         const launch = (): Promise<LaunchOutcome> => inner.launch(spec, attempt, progress);
         const volumes = this.#volumesOf(spec);
-        return volumes.length === 0 ? launch() : this.#launch(spec, volumes, launch);
+        return volumes.length + hostMountsOf(spec).length === 0 ? launch() : this.#launch(spec, volumes, launch);
       },
       kill: (containerId, signal) => {
         this.#waiting.delete(containerId);
@@ -167,7 +176,8 @@ export class VolumeGuard {
         const found = await inner.recover(specs);
         for (const spec of specs) {
           const [state, volumes] = [found.get(spec.containerId), this.#volumesOf(spec)];
-          if (state?.kind === "running" && volumes.length > 0) this.#add({ spec, phase: "running", pid: state.pid }, volumes);
+          if (state?.kind === "running" && volumes.length + hostMountsOf(spec).length > 0)
+            this.#add({ spec, phase: "running", pid: state.pid }, volumes);
         }
         return found;
       },
@@ -185,7 +195,10 @@ export class VolumeGuard {
     try {
       // The iteration also visits the delays that are added in the meantime.
       for (const delay of this.#delays) if (mountsOf(spec, delay.volumes).length > 0) await delay.ended;
-      const [problem] = volumes.flatMap((volume) => this.diskProblem(volume) ?? []);
+      const [problem] = [
+        ...volumes.flatMap((volume) => this.diskProblem(volume) ?? []),
+        ...hostMountsOf(spec).flatMap((path) => hostPathProblem(this.#workDir, path) ?? []),
+      ];
       if (problem !== undefined) return failedLaunch(problem);
       const markers = volumes.map((volume) => this.stateDir(volume));
       if (markers.some((path) => this.#filling.has(path) || existsSync(`${path}.filling`)))
@@ -238,7 +251,17 @@ function keyOf({ role, persistenceId }: VolumeLocation): string {
 }
 
 function mountsOf(spec: ContainerSpec, volumes: readonly LocalVolume[]): ContainerSpec["volumes"] {
-  return volumesOf(spec).filter(({ hostPath }) => volumes.some(({ path }) => `${hostPath}/`.startsWith(`${path}/`)));
+  // A mount of the root directory belongs to a monitor, which a backup must not pause.
+  const reaches = (mount: string, { path, hostPath }: LocalVolume): boolean =>
+    isBelow(mount, path) || (hostPath !== undefined && mount !== "/" && isBelow(path, mount));
+  return volumesOf(spec).filter(({ hostPath }) => hostPath && volumes.some((volume) => reaches(hostPath, volume)));
+}
+
+/** Returns the paths of the machine that a container can write to. */
+function hostMountsOf(spec: ContainerSpec): readonly string[] {
+  return volumesOf(spec).flatMap(({ hostPath, readOnly, isPersistent, persistentRoot, isShared }) =>
+    hostPath?.startsWith("/") && !readOnly && !isPersistent && !persistentRoot && !isShared ? hostPath : [],
+  );
 }
 
 function usedError({ persistenceId }: LocalVolume): TransferError {

@@ -27,7 +27,7 @@ export interface VolumesResult {
   readonly paths: readonly string[];
   /** Whether a user waits for the result, and expects it to include the latest writes. */
   readonly isFresh: boolean;
-  /** @param contents by path, the volumes that are `partial`, `outdated`, `unused` or `mounted` */
+  /** @param contents by path, the volumes that are `partial`, `unused`, `mounted`, or old: `outdated`, `diverged` or `unchanged` */
   readonly finish: (
     sizes: ReadonlyMap<string, number | "missing">,
     contents: ReadonlyMap<string, string>,

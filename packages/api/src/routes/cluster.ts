@@ -114,7 +114,10 @@ export const clusterOperations = {
     method: "GET",
     path: "/v2/volumes",
     summary: "List persistent volumes",
-    query: { app: optionalText("Only the volumes of this app, pod or group.") },
+    query: {
+      app: optionalText("Only the volumes of this app, pod or group."),
+      all: boolean("Also lists writable host paths and external volumes.").default(false),
+    },
     responses: { 200: returns(volumeListSchema) },
   },
   deleteVolume: {

@@ -28,7 +28,7 @@ export const volumeRoutes = {
   startVolumeOperations: {
     method: "POST",
     path: "/v2/volume-operations",
-    summary: "Move, back up, restore, export or import volumes",
+    summary: "Move, back up, restore, export or import volumes, or verify or read a backup",
     query: { dryRun: dryRun.describe("Only reports what would happen.") },
     body: json(volumeOperationRequestSchema),
     responses: {
@@ -72,8 +72,13 @@ export const volumeContentRoutes = {
   getVolumeContent: {
     method: "GET",
     path: "/v2/volume-operations/{operationId}/content",
-    summary: "Download the tar file of an export",
-    responses: { 200: { description: "The files of the volume. If the export fails, the connection breaks.", content: tarFile } },
+    summary: "Download the content of an export or a download",
+    responses: {
+      200: {
+        description: "The files of the volume. If the export fails, the connection breaks.",
+        content: { ...tarFile, "application/octet-stream": string("A single file.", { format: "binary" }) },
+      },
+    },
     errors: contentErrors,
   },
   putVolumeContent: {

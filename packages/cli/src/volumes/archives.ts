@@ -1,8 +1,10 @@
 /** Streams a volume to and from a local tar file. */
+import { existsSync } from "node:fs";
 import { open } from "node:fs/promises";
+import { join, posix } from "node:path";
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { VolumeOperation } from "@mesolite/api";
+import type { VolumeOperation, VolumeOperationRequest } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import { failOnFile } from "../artifact/artifacts-api.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
@@ -10,28 +12,38 @@ import { transferTimeoutMs, uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
-import { followOperations, type OperationOptions, resultText, startOperations, volumeRequest } from "./operations.ts";
+import { backupText, followOperations, type OperationOptions, resultText, startOperations, volumeRequest } from "./operations.ts";
 
 export async function exportVolume(target: string, given: string | undefined, options: OperationOptions): Promise<void> {
   const file = given ?? (process.stdout.isTTY ? "." : "-");
   if (file === "-" && process.stdout.isTTY) throw new CommandError("A tar file cannot be written to a terminal. Name a file");
-  const operation = must((await startOperations({ kind: "export", target }, options))[0], "the export");
+  await download({ kind: "export", target }, file, options);
+}
+
+/** Saves the content of an export, or a file or directory of a backup. */
+export async function download(request: VolumeOperationRequest, file: string, options: OperationOptions): Promise<void> {
+  const operation = must((await startOperations(request, options))[0], "the operation");
+  if (operation.backup) await print(`Reading ${backupText(operation.backup)}\n`, process.stderr);
   await withContent(operation, options, async (path, finished) => {
-    const { body } = await marathonAt(options.marathon, transferTimeoutMs).connection.open("GET", path);
+    const { body, headers } = await marathonAt(options.marathon, transferTimeoutMs).connection.open("GET", path);
     // The file gets its name only after Marathon has confirmed that it is complete.
     async function* confirmed(): AsyncGenerator<Uint8Array> {
       yield* body;
       await finished;
     }
     process.umask(0o077);
-    await saveDownload(confirmed(), file, `${operation.target.replace(/^\//, "").replaceAll("/", "_")}.tar`);
+    const base = posix.basename(request.path ?? "") || operation.target.replace(/^\//, "").replaceAll("/", "_");
+    const name = headers["content-type"] === "application/octet-stream" ? base : `${base}.tar`;
+    if (request.path !== undefined && existsSync(join(file, name)))
+      throw new CommandError(`${join(file, name)} exists. To replace it, name it as the last argument`);
+    await saveDownload(confirmed(), file, name);
   });
 }
 
 export async function importVolume(target: string, file: string, options: OperationOptions): Promise<void> {
   const content = await openArchive(file).catch(failOnFile);
   try {
-    const [operation] = await startOperations({ kind: "import", target }, options);
+    const [operation] = await startOperations({ kind: "import", target, skipMigrations: options.skipMigrations }, options);
     if (!operation) return;
     const headers = { "Content-Type": "application/x-tar" };
     const openBody = (): Readable => {

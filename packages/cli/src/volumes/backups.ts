@@ -17,11 +17,13 @@ export function listBackups(target: string | undefined, options: Addresses & Lis
       one.target,
       one.volumes.join(","),
       one.sizeBytes === undefined ? "-" : artifactSizeText(one.sizeBytes),
-      one.isScheduled ? "scheduled" : "manual",
+      one.isScheduled ? "scheduled" : one.isBeforeMigration ? "migration" : "manual",
+      String(one.release ?? "-"),
+      one.isDamaged ? "DAMAGED" : one.verifiedAt === undefined ? "-" : agoText(one.verifiedAt, Date.now()),
     ]);
     return {
       json: backups,
-      text: () => table(["BACKUP", "TIME", "AGE", "OF", "VOLUMES", "SIZE", "KIND"], rows),
+      text: () => table(["BACKUP", "TIME", "AGE", "OF", "VOLUMES", "SIZE", "KIND", "RELEASE", "VERIFIED"], rows),
       empty: hasRepository
         ? `There are no backups. Save one with "mesolite volumes backup ${target ?? "APP"}"`
         : 'The cluster has no backup repository. An administrator sets one with "mesolite config set backup.repository LOCATION"',

@@ -12,7 +12,9 @@ import { type ListingOptions, showListing, table } from "../terminal/listing.ts"
 import { cleanText, print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 
-export type OperationOptions = Addresses & ConfirmOptions & Partial<WaitOptions> & { readonly dryRun?: true };
+export type OperationOptions = Addresses &
+  ConfirmOptions &
+  Partial<WaitOptions> & { readonly dryRun?: true; readonly skipMigrations?: true };
 
 /** Marathon may read the backup repository before it responds. */
 export const requestTimeoutMs = 90_000;
@@ -43,14 +45,20 @@ export async function startOperations(
   options: OperationOptions,
 ): Promise<readonly VolumeOperation[]> {
   const { volumeOperations } = marathonAt(options.marathon, requestTimeoutMs);
-  if (request.kind === "backup" || request.kind === "export") return volumeRequest(volumeOperations.start(request));
+  if (!["move", "restore", "import"].includes(request.kind)) return volumeRequest(volumeOperations.start(request));
   const planned = await volumeRequest(volumeOperations.start(request, { dryRun: true }));
   for (const one of planned) await print(planText(one));
   if (options.dryRun) return [];
-  await requireConfirmation("Continue?", "Nothing was changed.", options);
+  const unreachable = [...new Set(planned.flatMap(({ unreachableMachine }) => unreachableMachine ?? []))].join(" and ");
+  await requireConfirmation(
+    unreachable ? cleanText(`Is ${unreachable} powered off?`) : "Continue?",
+    "Nothing was changed.",
+    options,
+  );
+  const confirmed = options.yes ? request : { ...request, machineIsOff: unreachable !== "" };
   // A scheduled backup may have finished since the user saw the plan.
   const backup = planned.length === 1 ? planned[0]?.backup?.id : undefined;
-  return volumeRequest(volumeOperations.start(backup === undefined ? request : { ...request, at: undefined, backup }));
+  return volumeRequest(volumeOperations.start(backup === undefined ? confirmed : { ...confirmed, at: undefined, backup }));
 }
 
 function isFinished({ step }: VolumeOperation): boolean {
@@ -120,10 +128,10 @@ export async function cancelOperations(name: string, { marathon }: Addresses): P
 }
 
 function nameOf({ kind, target, id }: VolumeOperation): string {
-  return `${kind} of ${target} (${id.slice(0, 8)})`;
+  return `${kind === "verify" ? "verification" : kind} of ${target} (${id.slice(0, 8)})`;
 }
 
-function planText({ kind, target, from, to, stops, backup, message }: VolumeOperation): string {
+function planText({ kind, target, from, to, stops, migrations, backup, message }: VolumeOperation): string {
   const source = backup ? ` from ${backupText(backup)}` : "";
   const place = to === undefined ? "" : ` on ${to}`;
   const title =
@@ -132,6 +140,7 @@ function planText({ kind, target, from, to, stops, backup, message }: VolumeOper
       : `${kind === "restore" ? "Restore" : "Import into"} ${target}${source}${place}`;
   const notes = [
     stops.length > 0 && `Restarts when the new copy is ready: ${stops.join(", ")}`,
+    migrations && `Runs again before the services start: ${migrations.join(", ")}`,
     backup && "The restored data lacks all changes since that backup",
     from !== undefined && `Any current data on ${from} is retained`,
     message,
@@ -149,14 +158,16 @@ export function resultText(operation: VolumeOperation): string {
     move: `Moved ${target} to ${to}. The old copy stays on ${from} until you delete it; see "mesolite volumes"`,
     backup: `Saved ${target}${backup ? ` as backup ${backup.id.slice(0, 8)}` : ""}`,
     restore: `Restored ${target} on ${to}`,
+    verify: `Verified ${target}${backup ? `: ${backupText(backup)} can be restored` : ""}`,
+    download: `Downloaded from ${target}`,
     export: `Exported ${target}`,
     import: `Imported into ${target}`,
   };
   return cleanText(`${texts[kind]}${message ? `. ${message}` : ""}`);
 }
 
-function backupText({ id, time }: NonNullable<VolumeOperation["backup"]>): string {
-  return `backup ${id.slice(0, 8)} of ${time.slice(0, 19)}Z (${agoText(time, Date.now())})`;
+export function backupText({ id, time, release }: NonNullable<VolumeOperation["backup"]>): string {
+  return `backup ${id.slice(0, 8)} of ${time.slice(0, 19)}Z (${agoText(time, Date.now())}${release === undefined ? "" : `, release ${release}`})`;
 }
 
 function stepText({ step, message }: VolumeOperation): string {

@@ -7,10 +7,12 @@ import { addYesOption } from "../terminal/confirm.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
-import { exportVolume, importVolume } from "./archives.ts";
+import { download, exportVolume, importVolume } from "./archives.ts";
 import { listBackups } from "./backups.ts";
 import { cancelOperations, listOperations, type OperationOptions, runOperations } from "./operations.ts";
 import { deleteVolumes, listVolumes, resizeVolume } from "./volumes.ts";
+
+const skipMigrationsOption = ["--skip-migrations", "start the services without running their migrations again"] as const;
 
 /** Adds `volumes` with its subcommands. */
 export function addVolumesCommand(program: Command): void {
@@ -32,7 +34,8 @@ States:
   missing     its data or its machine is gone; restore it, or delete it to start empty`,
     );
   addListingOptions(addAddresses(volumes.command("list [app]", { isDefault: true })))
-    .description("list all volumes, or those of one app, pod or group")
+    .description("list all volumes, host paths and external volumes, or those of one app, pod or group")
+    .option("--all", "include host paths and external volumes in the JSON output too")
     .action((app: string | undefined, options: Parameters<typeof listVolumes>[1]) => report(() => listVolumes(app, options)));
   addAddresses(addYesOption(volumes.command("delete <id...>").aliases(["remove", "rm"])))
     .description("destroy volumes and their data; name each by its ID, a unique ID prefix or its name")
@@ -46,8 +49,8 @@ States:
   );
   const run =
     (kind: VolumeOperationRequest["kind"]) => (target: string, options: OperationOptions & Partial<VolumeOperationRequest>) => {
-      const { to, from, at, backup } = options;
-      return report(() => runOperations({ kind, target, to, from, at, backup }, options));
+      const { to, from, at, backup, skipMigrations } = options;
+      return report(() => runOperations({ kind, target, to, from, at, backup, skipMigrations }, options));
     };
   addFollowOptions(addPlanOptions(command("move <target>", "copy volumes to another machine, and restart their tasks there")))
     .option("--to <machine>", "the name of the machine or agent; by default, one with enough capacity")
@@ -56,14 +59,27 @@ States:
   addListingOptions(command("backups [target]", "list the backups")).action(
     (target: string | undefined, options: Addresses & ListingOptions) => report(() => listBackups(target, options)),
   );
-  addFollowOptions(
-    addPlanOptions(command("restore <target>", "restart tasks with the data of a backup; the current data is retained")),
+  addBackupOptions(
+    addFollowOptions(
+      addPlanOptions(command("restore <target>", "restart tasks with the data of a backup; the current data is retained")),
+    ),
   )
-    .option("--at <time>", "use the latest backup up to this time, such as 2027-01-31T09:00 (UTC) or 2h (ago)", toTimestamp)
-    .addOption(new Option("--backup <id>", "use this backup").conflicts("at"))
     .option("--from <target>", "use a backup of another app or volume, or copy the retained volume with this ID")
     .option("--to <machine>", "restore on this machine")
+    .option(...skipMigrationsOption)
     .action(run("restore"));
+  addBackupOptions(addFollowOptions(command("verify <target>", "restore a backup to a scratch directory, and check its files")))
+    .option("--to <machine>", "use the disk of this machine")
+    .action(run("verify"));
+  addBackupOptions(
+    command(
+      "download <target> <path> [file]",
+      "download a file from a backup, or a directory as a tar file; - is standard output",
+    ),
+  ).action(
+    (target: string, path: string, file: string | undefined, options: OperationOptions & Partial<VolumeOperationRequest>) =>
+      report(() => download({ kind: "download", target, path, at: options.at, backup: options.backup }, file ?? ".", options)),
+  );
   command("export <target> [file]", "download a volume as a tar file; - is standard output, and the default in a pipe").action(
     (target: string, file: string | undefined, options: OperationOptions) => report(() => exportVolume(target, file, options)),
   );
@@ -72,9 +88,11 @@ States:
       "import <target> [file]",
       "restart tasks with the data of a tar file or of standard input; the current data is retained",
     ),
-  ).action((target: string, file: string | undefined, options: OperationOptions) =>
-    report(() => importVolume(target, file ?? "-", options)),
-  );
+  )
+    .option(...skipMigrationsOption)
+    .action((target: string, file: string | undefined, options: OperationOptions) =>
+      report(() => importVolume(target, file ?? "-", options)),
+    );
   addListingOptions(command("operations [target]", "list recent moves, backups and restores, with their progress")).action(
     (target: string | undefined, options: Addresses & ListingOptions) => report(() => listOperations(target, options)),
   );
@@ -83,8 +101,16 @@ States:
   );
 }
 
+function addBackupOptions(command: Command): Command {
+  return command
+    .option("--at <time>", "use the latest backup up to this time, such as 2027-01-31T09:00 (UTC) or 2h (ago)", toTimestamp)
+    .addOption(new Option("--backup <id>", "use this backup").conflicts("at"));
+}
+
 function addPlanOptions(command: Command): Command {
-  return command.option("-y, --yes", "do not ask for confirmation").option("--dry-run", "only show what would happen");
+  return command
+    .option("-y, --yes", "do not ask for confirmation, also not whether an unreachable machine is off")
+    .option("--dry-run", "only show what would happen");
 }
 
 function addFollowOptions(command: Command): Command {

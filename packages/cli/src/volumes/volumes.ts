@@ -15,25 +15,28 @@ import { CommandError } from "../report.ts";
 import { sizeText, volumeText } from "./volume.ts";
 
 /** Returns undefined if this Marathon has no such route. @param scope an app, a pod or a group */
-export function findVolumes(marathon: string, scope = "/"): Promise<readonly Volume[] | undefined> {
-  return optional(marathonAt(marathon).volumes.list({ app: scope }));
+export function findVolumes(marathon: string, scope = "/", all?: true): Promise<readonly Volume[] | undefined> {
+  return optional(marathonAt(marathon).volumes.list({ app: scope, all }));
 }
 
-async function requireVolumes(marathon: string, scope?: string): Promise<readonly Volume[]> {
-  const volumes = await findVolumes(marathon, scope);
+async function requireVolumes(marathon: string, scope?: string, all?: true): Promise<readonly Volume[]> {
+  const volumes = await findVolumes(marathon, scope, all);
   if (!volumes)
     throw new CommandError("This Marathon cannot list volumes: it is Apache Marathon, or an older release of Mesolite.");
   return volumes;
 }
 
-export function listVolumes(scope: string | undefined, options: Addresses & ListingOptions): Promise<void> {
+export function listVolumes(
+  scope: string | undefined,
+  options: Addresses & ListingOptions & { readonly all?: true },
+): Promise<void> {
   return showListing(options, async () => {
-    const volumes = await requireVolumes(options.marathon, scope);
+    const volumes = await requireVolumes(options.marathon, scope, true);
     const rows = volumes.map((one) => [
       one.id,
       one.usedBy?.join(",") || one.appId,
       one.name ?? one.containerPath,
-      one.machine ?? one.host,
+      one.machine ?? (one.host || "-"),
       sizeText(one),
       one.state,
       one.usedMiB === undefined ? "-" : artifactSizeText(one.usedMiB * 2 ** 20),
@@ -41,7 +44,7 @@ export function listVolumes(scope: string | undefined, options: Addresses & List
       noteOf(one),
     ]);
     return {
-      json: volumes,
+      json: volumes.filter(({ kind }) => options.all ?? !kind),
       isCompact: true,
       text: () => table(["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE", "USED", "BACKUP", "NOTE"], rows),
       empty: `There are no persistent volumes${scope === undefined ? "" : ` of ${scope}`}.`,
@@ -49,8 +52,18 @@ export function listVolumes(scope: string | undefined, options: Addresses & List
   });
 }
 
-function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup, files }: Volume): string {
+const divergenceTexts = {
+  unknown: "but its unreachable machine may still write to it",
+  written: "but WRITTEN SINCE: it may have data that no other copy has",
+};
+
+function noteOf(volume: Volume): string {
+  const { state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup, files } = volume;
+  const { kind, divergence, isUnsaved, lastVerifiedAt } = volume;
+  if (divergence) return `replaced at ${retainedAt.slice(0, 19)}Z, ${divergenceTexts[divergence]}`;
   const notes = [
+    kind && { hostPath: "host path", external: "external volume" }[kind],
+    isUnsaved && "not saved",
     retainedBecause === "unfinished" && "incomplete copy",
     state === "retained" && retainedBecause === "moved" && `old copy, moved at ${retainedAt.slice(0, 19)}Z`,
     state === "retained" && retainedBecause === "replaced" && `old copy, replaced at ${retainedAt.slice(0, 19)}Z`,
@@ -59,6 +72,7 @@ function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearly
     files?.state === "written" && "uploaded files, changed by a task",
     isNearlyFull && "nearly full",
     lacksBackup && "no recent backup",
+    lastVerifiedAt && `verified ${agoText(lastVerifiedAt, Date.now())}`,
   ];
   return notes.filter(Boolean).join("; ");
 }
@@ -120,12 +134,16 @@ export async function deleteVolumes(
   options: Addresses & ConfirmOptions & { readonly wait: boolean },
 ): Promise<void> {
   const { marathon } = options;
-  const all = await requireVolumes(marathon);
+  const all = await requireVolumes(marathon, "/", true);
   const volumes = [...new Set(names.map((name) => volumeNamed(name, all)))];
   const request = ({ id, appId }: Volume, dryRun?: true): Promise<unknown> =>
     change(appId, marathonAt(marathon).volumes.remove(id, { dryRun }));
   for (const volume of volumes) await request(volume, true);
-  for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
+  for (const volume of volumes)
+    await print(
+      `${volume.appId}: deleting ${volumeText(volume)}${volume.divergence ? `, ${noteOf(volume)}` : ""}\n`,
+      process.stderr,
+    );
   await confirmDeletion(options);
   for (const volume of volumes) await request(volume);
   const untilMs = performance.now() + (options.wait ? waitMs : 0);
@@ -139,7 +157,9 @@ export async function deleteVolumes(
   });
   for (const volume of volumes)
     await print(
-      `Volume ${volume.id} ${isPending(volume) ? `will be deleted when ${machineName(volume.host)} offers it` : "is deleted"}\n`,
+      volume.kind
+        ? `${volume.appId} may start without the data of ${volume.containerPath}\n`
+        : `Volume ${volume.id} ${isPending(volume) ? `will be deleted when ${machineName(volume.host)} offers it` : "is deleted"}\n`,
     );
 }
 

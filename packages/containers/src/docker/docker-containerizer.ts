@@ -7,16 +7,17 @@ import { setMaxListeners } from "node:events";
 import { resolve } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import {
-  err,
-  errorMessage,
-  ok,
   type CheckProbe,
   type CheckResult,
   type ContainerResources,
   type ContainerSpec,
   type ContainerUsage,
+  err,
+  errorMessage,
   type ImageQuery,
   type ImageReport,
+  ok,
+  type PullTransfer,
   type RecoveredContainer,
   type Result,
   type SessionSpec,
@@ -55,6 +56,7 @@ import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
 import { Engine } from "./engine.ts";
+import { ensureImage } from "./ensure-image.ts";
 import { ImageGc, type ImageGcOptions } from "./image-gc.ts";
 import { ImageInspector } from "./image-inspector.ts";
 import { ImageLoader } from "./image-loader.ts";
@@ -65,7 +67,7 @@ import { recoverContainers } from "./recover-containers.ts";
 import type { DockerConfig } from "./registry-auth.ts";
 import { engineStorage } from "./engine-storage.ts";
 import { RemoveLater } from "./remove-later.ts";
-import { readHomeConfig } from "./sandbox-config.ts";
+import { parsePullConfig, readHomeConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
 import { releaseSubPaths } from "./sub-path-mounts.ts";
 import { VolumeSeeder } from "./volume-seeder.ts";
@@ -188,6 +190,16 @@ export class DockerContainerizer implements Containerizer {
 
   inspectImage(query: ImageQuery): Promise<ImageReport> {
     return this.#inspector.inspect(query);
+  }
+
+  prepareImage(
+    { pullConfig, ...docker }: PullTransfer & Pick<ImageQuery, "pullConfig">,
+    signal: AbortSignal,
+  ): Promise<Result<unknown>> {
+    return ensureImage(
+      { docker, ownConfig: () => parsePullConfig(pullConfig) ?? {}, signal, progress: () => {} },
+      this.#dependencies,
+    );
   }
 
   async storage(containerId: string): Promise<EngineStorage | undefined> {

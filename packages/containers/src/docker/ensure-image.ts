@@ -1,4 +1,4 @@
-import { type ContainerSpec, type DockerSpec, err, isStoredImage, ok, type Result } from "@mesolite/base";
+import { type DockerSpec, err, isStoredImage, ok, type Result } from "@mesolite/base";
 import type { LaunchProgress } from "../containerizer.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import type { ImageLoader } from "./image-loader.ts";
@@ -6,8 +6,9 @@ import { parseImageName } from "./image-name.ts";
 import type { ImageDefaults, ImagePuller } from "./pull.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 
-interface ImageRequest extends Pick<ContainerSpec, "sandboxDir"> {
-  readonly docker: DockerSpec;
+interface ImageRequest {
+  readonly sandboxDir?: string;
+  readonly docker: Pick<DockerSpec, "image" | "imageIds" | "owner" | "forcePullImage" | "isConfined">;
   readonly ownConfig: () => SandboxConfig;
   readonly signal: AbortSignal;
   readonly progress: (step: LaunchProgress) => void;
@@ -49,7 +50,7 @@ async function otherImage(request: ImageRequest, { puller }: ImageProviders): Pr
       const pinned = await puller.find({ ...image, full: id }, confinedTo);
       if (pinned) return ok(pinned);
     }
-    if (imageIds.length > 0)
+    if (imageIds.length > 0 && request.sandboxDir !== undefined)
       addLine(
         request.sandboxDir,
         `This agent lacks the image that was deployed as ${image.full}, so it runs the current image of that name`,

@@ -20,6 +20,8 @@ export interface HostAccess {
   readonly value: string;
   /** Set for the user of a container that has an image. */
   readonly hasImage?: boolean;
+  /** Set for a host path with backups, which the agent reads and replaces as root. */
+  readonly isSaved?: boolean;
 }
 
 /** Every task may read the time zone of its machine. */
@@ -37,7 +39,7 @@ export function deniedAccesses(policy: AppPolicy, accesses: readonly HostAccess[
   if (policy.unrestricted) return [];
   const mayBeRoot = allowsContainerRoot(policy, accesses);
   return accesses.filter((access) => {
-    if (isListed(policy, access)) return false;
+    if (isListed(policy, access)) return access.isSaved === true && exposesHostToRoot(policy, access);
     if (access.rule === "read_only_host_paths" && timeZonePaths.has(access.value)) return false;
     if (access.rule === "users" && access.value === "") return policy.default_user === undefined;
     if (mayBeRoot && choosesContainerUser(access)) return false;

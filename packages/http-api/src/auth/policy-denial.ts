@@ -2,7 +2,7 @@
 import { oneLine } from "@mesolite/base";
 import type { FoundPolicy } from "./app-policy.ts";
 import type { AppPolicy } from "./decide.ts";
-import { allowedValues, choosesContainerUser, type HostAccess } from "./host-access.ts";
+import { allowedValues, choosesContainerUser, type HostAccess, isListed } from "./host-access.ts";
 
 type Rule = HostAccess["rule"] | "container_root" | "hosts" | "shared_hosts" | "listen_ports" | "virtual_ips";
 
@@ -31,6 +31,8 @@ export function accessDenialText(found: FoundPolicy, access: HostAccess): string
   const subject = `${field} ${value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`}`;
   if (rule.endsWith("host_paths") && !value.startsWith("/") && policy.team !== undefined)
     return `${subject}, but a path inside a volume or the sandbox could be a symbolic link to the machine's files. Mount a whole persistent volume`;
+  if (access.isSaved && isListed(policy, access))
+    return `${subject}, but a host path with backups must be allowed by its exact name. ${grantText(found, rule, value)}`;
   if (choosesContainerUser(access) && policy.container_root)
     return (
       `${subject}, but a container that shares the machine's network, namespaces or directories can run only as ` +

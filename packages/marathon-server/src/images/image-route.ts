@@ -1,6 +1,6 @@
 import type { ImageInspection } from "@mesolite/api";
 import { errorMessage, type ImageQuery, type ImageReport, isStoredImage, must, parseStoredImage } from "@mesolite/base";
-import { type Caller, forbiddenArtifact, imageLookup } from "@mesolite/marathon";
+import { type Caller, forbiddenArtifact, imageLookup, type MarathonState } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { activeAgents } from "../dry-run/dry-run-with-cluster.ts";
 import { errorResponse } from "../http/error-response.ts";
@@ -35,9 +35,7 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
   const isConfined = forbiddenArtifact(state, caller, "read", "/") !== undefined;
   const offers = await activeAgents(state, role, parts.authorization?.());
   if (!offers) return jsonResponse({ state: "failed", message: "Marathon cannot get the list of agents from the master" });
-  const sealed = state.secrets.get(pullSecret)?.sealed;
-  const secret = sealed === undefined ? undefined : parts.options.secrets?.decrypt(Buffer.from(sealed, "base64"), pullSecret);
-  const pullConfig = secret && Buffer.from(secret).toString();
+  const pullConfig = pullConfigOf(state, parts.options, pullSecret);
   const agents = offers.filter(isSuitable).map(({ hostname, agent_id: { value: id } }): ImageAgent => ({
     host: hostname,
     isInUse: inUse.has(id),
@@ -46,6 +44,13 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
   }));
   const has = (name: string): boolean => request.query.get(name) === "true";
   return respond(parts, await findImage(agents, { forcesPull: forcesPull || has("pull"), locates: has("locate") }));
+}
+
+/** Decrypts the secret with a registry's credentials. */
+export function pullConfigOf(state: MarathonState, { secrets }: ImageRouteParts["options"], name: string): string | undefined {
+  const sealed = state.secrets.get(name)?.sealed;
+  const secret = sealed === undefined ? undefined : secrets?.decrypt(Buffer.from(sealed, "base64"), name);
+  return secret && Buffer.from(secret).toString();
 }
 
 function respond(parts: ImageRouteParts, inspection: ImageInspection): HttpResponse {

@@ -19,6 +19,7 @@ async function watching(body: unknown, errorCode?: string) {
     agentIds: (scope) => new Set(scopes.push(scope) > 0 ? ["a"] : []),
     known: () => reports.at(-1) ?? [],
     unmarked: () => [],
+    hostPathQueries: () => new Map(),
     agentAddress: () => Promise.resolve(errorCode ? undefined : address),
     masterUrl: () => `http://${address}`,
     authorization: undefined,

@@ -1,5 +1,5 @@
-import { oneLine, type UploadStatus } from "@mesolite/base";
-import type { VolumesMeasuredEvent } from "@mesolite/marathon";
+import { type HostPathQuery, oneLine, type UploadStatus } from "@mesolite/base";
+import { type MarathonEvent, unmarkedOldCopies, type VolumesMeasuredEvent } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText } from "@mesolite/net";
 
 type Volumes = VolumesMeasuredEvent["volumes"];
@@ -18,12 +18,13 @@ export interface VolumeWatchParts {
   readonly agentIds: (scope: string) => ReadonlySet<string>;
   /** Returns the report that the core has. */
   readonly known: (agentId: string) => Volumes;
-  /** Returns the persistence IDs of the old copies that the agent has not marked yet. */
-  readonly unmarked: (agentId: string) => readonly string[];
+  /** Returns the old copies that the agent has not marked yet. */
+  readonly unmarked: (agentId: string) => ReturnType<typeof unmarkedOldCopies>;
+  readonly hostPathQueries: () => ReadonlyMap<string, readonly HostPathQuery[]>;
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly masterUrl: () => string | undefined;
   readonly authorization: (() => string) | undefined;
-  readonly feed: (event: VolumesMeasuredEvent) => void;
+  readonly feed: (event: MarathonEvent) => void;
   /** Resolves when the core has processed its events. */
   readonly idle: () => Promise<void>;
 }
@@ -72,7 +73,9 @@ export class VolumeWatch {
     const ids = this.#parts.agentIds("/");
     for (const id of this.#addresses.keys()) if (!ids.has(id) && this.#addresses.delete(id)) this.#report(id, []);
     const remaining = ids.values();
+    const queries = this.#parts.hostPathQueries().entries();
     const work = async (): Promise<void> => {
+      for (const [id, some] of queries) await this.#checkHostPaths(id, some).catch(() => {}); // The next poll tries again.
       for (const id of remaining) if (!this.#isStopped) await this.#update(id, false);
     };
     await Promise.all(Array.from({ length: maxConcurrentRequests }, work));
@@ -124,14 +127,32 @@ export class VolumeWatch {
   async #markOutdated(agentId: string, address: string): Promise<void> {
     const ids = this.#parts.unmarked(agentId);
     if (ids.length > 0) await this.#parts.idle(); // The switch must be stored first.
-    for (const id of this.#isStopped ? [] : ids) {
-      const url = `${clusterUrl(address)}/volumes/outdated?${new URLSearchParams({ id })}`;
+    for (const { id, ageMs } of this.#isStopped ? [] : ids) {
+      const url = `${clusterUrl(address)}/volumes/outdated?${new URLSearchParams({ id, ...(ageMs !== undefined && { ageMs: String(ageMs) }) })}`;
       await fetchText(url, {
         method: "PUT",
         deadlineMs: timeoutMs,
         authorization: agentAuthorization(this.#parts.authorization?.(), url),
       });
     }
+  }
+
+  async #checkHostPaths(agentId: string, queries: readonly HostPathQuery[]): Promise<void> {
+    const address = await this.#parts.agentAddress(agentId);
+    if (address === undefined) return;
+    const url = `${clusterUrl(address)}/volumes/host-paths`;
+    const authorization = agentAuthorization(this.#parts.authorization?.(), url);
+    const { status, text } = await fetchText(url, {
+      json: JSON.stringify(queries),
+      deadlineMs: timeoutMs,
+      maxBytes: maxResponseBytes,
+      authorization,
+    });
+    if (status !== 200 && status !== 404) return;
+    // An agent of release 0.4.0 or of Apache Mesos cannot tell, so its host name has to suffice.
+    const listed = status === 404 ? queries : (JSON.parse(text) as readonly HostPathQuery[]);
+    const present = queries.filter((query) => listed.some((one) => one.path === query.path && one.agentId === query.agentId));
+    if (!this.#isStopped) this.#parts.feed({ kind: "hostPathsChecked", agentId, present });
   }
 
   async #isGone(agentId: string): Promise<boolean> {
@@ -156,12 +177,23 @@ function unconfirmed(volumes: Volumes): Volumes {
 type Listed = Readonly<Record<string, unknown>>;
 
 /** Skips the volumes of other frameworks. */
-function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content, files }: Listed): Exclude<Volumes, "gone"> {
+function reportOf({
+  id,
+  sizeMiB,
+  freeMiB,
+  disk,
+  usedMiB,
+  isMissing,
+  content,
+  files,
+  isDiverged,
+}: Listed): Exclude<Volumes, "gone"> {
   if (typeof id !== "string" || !id.includes("#") || !isAmount(sizeMiB) || !isAmount(freeMiB)) return [];
   const optional = {
     disk: typeof disk === "string" ? disk : undefined,
     usedMiB: isAmount(usedMiB) ? usedMiB : undefined,
     content: (["partial", "unused", "mounted", "outdated"] as const).find((known) => known === content),
+    isDiverged: typeof isDiverged === "boolean" ? isDiverged : undefined,
     files: uploadStatusOf(Object(files) as Listed),
   };
   return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];

@@ -82,8 +82,11 @@ async function forward(
   }
   const message = await transfers.openContent(transferId, { headers: { Accept: "application/x-tar" }, silenceMs, signal });
   await expectSuccess(message);
-  const disposition = 'attachment; filename="volume.tar"';
-  response.writeHead(200, { "Content-Type": "application/x-tar", "Content-Disposition": disposition }).flushHeaders();
+  const [type, disposition] =
+    message.headers["content-type"] === "application/octet-stream"
+      ? ["application/octet-stream", "attachment"]
+      : ["application/x-tar", 'attachment; filename="volume.tar"'];
+  response.writeHead(200, { "Content-Type": type, "Content-Disposition": disposition }).flushHeaders();
   // If either side closes early, the other is closed too, so a truncated file never looks complete.
   pipeline(message, response, () => {});
   return taken;

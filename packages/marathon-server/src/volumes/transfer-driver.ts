@@ -1,8 +1,8 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BackupRepository, TransferRequest, TransferStatus } from "@mesolite/base";
+import type { BackupRepository, Transfer, TransferRequest, TransferStatus } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
-import type { MarathonEvent, TransferOrder } from "@mesolite/marathon";
+import { type MarathonEvent, type TransferOrder, usesRepository } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, openUrl, readResponseText } from "@mesolite/net";
 
 type OpenUrlOptions = NonNullable<Parameters<typeof openUrl>[1]>;
@@ -17,6 +17,7 @@ export interface TransferDriverParts {
   /** Runs beside a backup, which is done only when this has resolved. The result is a warning. */
   readonly saveCluster?: (tags: readonly string[], signal: AbortSignal) => Promise<string | undefined>;
   readonly feed: (event: MarathonEvent) => void;
+  readonly secretValue?: (name: string) => string | undefined;
   readonly warn: (message: string) => void;
 }
 
@@ -102,18 +103,29 @@ export class TransferDriver {
 
   async #run(order: TransferOrder, running: Running, report: (status: TransferStatus) => void): Promise<void> {
     const { signal } = running.controller;
-    const [address, request] = await Promise.all([this.#addressOf(order.agentId), this.#requestOf(order, signal)]);
+    const { agentId, transfer } = order;
+    if (transfer.kind === "outdate") {
+      const base = `${clusterUrl(await this.#addressOf(agentId))}/volumes/outdated`;
+      for (const id of transfer.persistenceIds)
+        await this.#call(`${base}?${new URLSearchParams({ id })}`, { method: "PUT", signal });
+      return report({ state: "done", doneBytes: 0 });
+    }
+    const [address, request] = await Promise.all([this.#addressOf(agentId), this.#requestOf(transfer, agentId, signal)]);
     const url = transferUrl(address, order.id);
     signal.throwIfAborted();
-    let status = statusOf(await this.#call(url, { method: "PUT", json: JSON.stringify(request), signal }));
+    const response = await this.#request(url, { method: "PUT", json: JSON.stringify(request), signal });
+    const isUnknown = response.status === 400 && response.text.includes("body.transfer.kind");
+    // An agent of release 0.4.0 gets the image at the launch.
+    if (isUnknown && transfer.kind === "pull") return report({ state: "done", doneBytes: 0 });
+    let status = statusOf(bodyOf(url, isUnknown ? { ...response, status: 404 } : response));
     if (status.state === "running") running.url = url;
-    const { kind } = order.transfer;
-    const clientDeadlineMs = kind === "export" || kind === "import" ? performance.now() + clientTimeoutMs : Infinity;
-    const saving = kind === "backup" ? this.#parts.saveCluster?.(order.transfer.tags, signal) : undefined;
+    const { kind } = transfer;
+    const clientDeadlineMs = ["export", "import", "download"].includes(kind) ? performance.now() + clientTimeoutMs : Infinity;
+    const saving = kind === "backup" ? this.#parts.saveCluster?.(transfer.tags, signal) : undefined;
     while (status.state === "running") {
       report(status);
       if (!running.hasClient && performance.now() > clientDeadlineMs)
-        throw new PermanentError(`No client ${kind === "export" ? "downloaded" : "uploaded"} the tar file within 5 minutes`);
+        throw new PermanentError(`No client ${kind === "import" ? "uploaded" : "downloaded"} the file within 5 minutes`);
       const interval = sleep(minPollIntervalMs);
       status = await this.#poll(url, signal);
       if (status.state === "running") await interval;
@@ -132,13 +144,14 @@ export class TransferDriver {
     }
   }
 
-  async #requestOf({ transfer, agentId }: TransferOrder, signal: AbortSignal): Promise<TransferRequest> {
+  async #requestOf(transfer: Transfer, agentId: string, signal: AbortSignal): Promise<TransferRequest> {
+    if (transfer.kind === "pull") return { transfer, pullConfig: transfer.secret && this.#parts.secretValue?.(transfer.secret) };
     if (transfer.kind === "copy" && transfer.sourceAgentId !== agentId) {
       const address = await this.#addressOf(transfer.sourceAgentId);
       const grant = await this.#call(`${clusterUrl(address)}/volumes/grants`, { json: JSON.stringify(transfer), signal });
       return { transfer, source: { address, grant } };
     }
-    if (transfer.kind !== "backup" && transfer.kind !== "restore") return { transfer };
+    if (!usesRepository(transfer.kind)) return { transfer };
     try {
       const repository = await this.#parts.repository();
       if (transfer.kind !== "backup") return { transfer, repository };

@@ -3,7 +3,10 @@ import { oneLine } from "@mesolite/base";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
 import { dataOutsideVolumes } from "../explain/data-outside-volumes.ts";
+import { missingHostData } from "../explain/host-data.ts";
 import { volumeProblemOf } from "../explain/volume-causes.ts";
+import { divergedText } from "../explain/volume-messages.ts";
+import { machineOf } from "../model/volume-operation.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import { releasesOf } from "../releases/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -83,6 +86,14 @@ export function* otherNotices(state: MarathonState, nowMs: number, canView: CanV
   for (const id of state.jobs.histories.keys()) if (canView(jobPath(id))) yield unlessOver(jobNotice(state, id));
   for (const id of state.root.groups.keys()) if (canView(id)) yield unlessOver(releaseNotice(state, id));
   yield* backupNotices(state, canView);
+  for (const { appId: id, divergence, agent, volumes } of state.volumes.retained.values())
+    if (divergence === "written" && canView(id))
+      yield {
+        kind: "dataDiverged",
+        id,
+        count: 0,
+        cause: divergedText({ host: machineOf(agent), volumeId: volumes[0]?.uuid ?? "" }),
+      };
   for (const { host, services, status, problem, expiresAt, secret } of state.certificates.statuses.values()) {
     const [id, leftMs] = [services.find(canView), expiresAt === undefined ? 0 : Date.parse(expiresAt) - wallClockNowMs];
     // Marathon renews an ACME certificate, whose whole lifetime may be shorter than the limit.
@@ -135,7 +146,9 @@ function rolloutNotice(state: MarathonState, { id }: App, nowMs: number): Omit<N
 function* backupNotices(state: MarathonState, canView: CanView): Generator<Notice | undefined> {
   const { backups, volumeOperations, config } = state;
   if (config.backupRepository === undefined) return;
-  const attempts = [...volumeOperations.finished.values()].filter(({ kind, step }) => kind === "backup" && step !== "cancelled");
+  const attempts = [...volumeOperations.finished.values()].filter(
+    ({ kind, step }) => (kind === "backup" || kind === "verify") && step !== "cancelled",
+  );
   const latest = new Map(attempts.flatMap((attempt) => attempt.volumeIds.map((id) => [id, attempt] as const)));
   for (const { id, uuid, target } of currentVolumes(state)) {
     const { step, message = "The scheduled backup is more than an hour late" } = latest.get(id) ?? {};
@@ -145,6 +158,7 @@ function* backupNotices(state: MarathonState, canView: CanView): Generator<Notic
 }
 
 function volumeNotice(state: MarathonState, app: App, nowMs: number): Omit<Notice, "id"> | undefined {
+  if (missingHostData(state, app).length > 0) return { kind: "dataLost", count: 0 };
   const problem = volumeProblemOf(state, app, nowMs);
   if (problem?.kind !== "volumeNearlyFull") return problem && { kind: "dataLost", count: 0 };
   return { kind: "volumeFull", count: Math.floor((100 * problem.usedMiB) / (problem.sizeMiB ?? Infinity)) };

@@ -6,6 +6,7 @@ import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isOverdue } from "../volume-backups/backup-status.ts";
 import { entriesOf, isVisible } from "../volume-backups/choose-backup.ts";
+import { isDamaged } from "../volume-backups/plan-backup.ts";
 import type { Read } from "./request.ts";
 import { json, refusalResponse } from "./responses.ts";
 
@@ -36,7 +37,9 @@ export const listVolumeBackups: Read = (state, _params, request) => {
   });
 };
 
-function backupJson({ frameworkId }: MarathonState, { id, timeMs, isScheduled, cluster, volumes }: SavedBackup): VolumeBackup {
+function backupJson({ frameworkId, backups }: MarathonState, backup: SavedBackup): VolumeBackup {
+  const { id, timeMs, isScheduled, isBeforeMigration, release, cluster, volumes } = backup;
+  const verified = volumes.map(({ uuid }) => backups.verifications.get(uuid)).find((one) => one && id.startsWith(one.backupId));
   const usedMiB = volumes.reduce((sum, volume) => sum + (volume.usedMiB ?? Number.NaN), 0);
   return {
     id,
@@ -45,6 +48,10 @@ function backupJson({ frameworkId }: MarathonState, { id, timeMs, isScheduled, c
     volumes: volumes.map(({ containerPath, target }) => containerPath ?? target),
     sizeBytes: Number.isNaN(usedMiB) ? undefined : Math.round(usedMiB * 2 ** 20),
     isScheduled,
+    isBeforeMigration,
+    release,
+    verifiedAt: verified && timestampOf(verified.atMs),
+    isDamaged: isDamaged(backups, backup) || undefined,
     isFromOtherCluster: cluster !== frameworkId || undefined,
   };
 }

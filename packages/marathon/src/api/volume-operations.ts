@@ -11,7 +11,9 @@ import { readJson } from "../runspec/read-json.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { volumeOperationOf } from "../state/volume-operation-state.ts";
+import { unreachableHome } from "../volume-operations/check-destination.ts";
 import { cancelVolumeOperation } from "../volume-operations/end-operation.ts";
+import { planWarning } from "../volume-operations/operation-warnings.ts";
 import { planVolumeOperations } from "../volume-operations/plan-operations.ts";
 import { conflict } from "../volume-operations/plan-sources.ts";
 import { startVolumeOperations } from "../volume-operations/start-operations.ts";
@@ -30,11 +32,13 @@ export function operationJson(state: MarathonState, record: VolumeOperationRecor
     kind,
     target,
     volumeIds,
-    stops: stops.filter((one) => canView(pathOf(one))),
+    stops: [...new Set([...stops, ...(record.dependants ?? [])])].filter((one) => canView(pathOf(one))),
+    migrations: record.migrations?.filter((one) => canView(one)),
+    unreachableMachine: step === "planned" ? unreachableHome(state, record) : undefined,
     from,
     to: destinationOf(record),
     step,
-    message,
+    message: step === "planned" ? planWarning(state, record) : message,
     doneBytes,
     totalBytes,
     backup,
@@ -127,7 +131,8 @@ export function contentOrderOf(
   const record = ownOperation(state, caller, id);
   if (!record.ok) return record;
   const { step, passes, order, message } = record.value;
-  if (record.value.kind !== kind) return conflict(`Volume operation '${id}' is not an ${kind}`);
+  if ((record.value.kind === "download" ? "export" : record.value.kind) !== kind)
+    return conflict(`Volume operation '${id}' is not an ${kind}`);
   if (step === "waiting" || step === "reserving" || (step === "copying" && passes === 0)) return ok(order);
   return conflict(step === "failed" ? `The ${kind} failed: ${message}` : `The ${kind} is over. Start another one`);
 }

@@ -77,6 +77,9 @@ export function restoredStore(current: Contents, saved: Contents, nowMs: number)
   for (const key of keysWith(current, storeKeys.hostPin("/"))) result.set(key, current.get(key)!);
   // The same applies to the host names under which the data is stored.
   for (const key of keysWith(current, storeKeys.replicas("/"))) result.set(key, current.get(key)!);
+  // The same applies to whether the data has been migrated.
+  if (isSameStore(current, backup)) for (const key of keysWith(backup, storeKeys.dueMigration("/"))) result.delete(key);
+  for (const key of keysWith(current, storeKeys.dueMigration("/"))) result.set(key, current.get(key)!);
   // Moves refer to instances as they were at the time of the backup.
   for (const key of keysWith(backup, storeKeys.move(""))) result.delete(key);
   // A backup has only the names of artifacts, so a restore cannot roll them back. If the store was lost, those names tell the

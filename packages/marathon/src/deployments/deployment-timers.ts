@@ -6,7 +6,7 @@ import { type Deployment, type DeploymentPlan, isPaused } from "../model/deploym
 import { isScheduled } from "../model/instance.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { copyFailureOf } from "../state/release-copies.ts";
-import { volumeOperationOf } from "../state/volume-operation-state.ts";
+import { migrationBackups, volumeOperationOf } from "../state/volume-operation-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
 
 /** Starts the deadline timer of a deployment, using the shortest deadline among its apps. */
@@ -29,7 +29,7 @@ export function updateDeadline(turn: Turn, before: Deployment, after: Deployment
 
 /**
  * Restarts the deadline of an overdue deployment if one of its instances was preempted during the last period, or is still waiting
- * after a preemption, or if it has been copying a volume. The delay then says nothing about the new version.
+ * after a preemption, or if it has been copying or saving a volume. The delay then says nothing about the new version.
  * @returns whether the deadline was restarted
  */
 export function extendDeadline(turn: Turn, deploymentId: string): boolean {
@@ -46,7 +46,8 @@ export function extendDeadline(turn: Turn, deploymentId: string): boolean {
     // Without a transfer, this step waits for the deployment.
     return finishedAtMs > sinceMs && (step !== "copying" || order !== undefined);
   });
-  const isDelayed = isPreempted || isCopying;
+  const isSaving = migrationBackups(turn.state, plan.version).some(({ finishedAtMs = Infinity }) => finishedAtMs > sinceMs);
+  const isDelayed = isPreempted || isCopying || isSaving;
   if (isDelayed) watchDeadline(turn, plan);
   return isDelayed;
 }

@@ -1,4 +1,5 @@
-/** Runs an app with the lifecycle `once`. Only a deployment starts its instance, and only when no other instance is left. */
+/** Runs an app with the lifecycle `once`. Only a deployment or replaced data starts its instance, and only when no other instance is left. */
+import { ok } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
 import { hasLiveTask, type Instance, isNew, isUnreachable } from "../model/instance.ts";
@@ -8,7 +9,8 @@ import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
 import { sized } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { putCompletion } from "../versions/record-completion.ts";
+import { putCompletion, releaseDependants, repeatMigration } from "../versions/record-completion.ts";
+import { backUpForMigration } from "./back-up-for-migration.ts";
 import { needOf } from "./start-early.ts";
 
 /** Nothing notifies a migration of a dependency that is not in its deployment. */
@@ -17,11 +19,18 @@ const dependencyPollMs = 500;
 /** @returns whether the deployment may continue */
 export function runMigration(turn: Turn, app: App): boolean {
   const { state } = turn;
+  const isRepeated = state.dueMigrations.has(app.id);
+  // A rollback has accepted the definition without running it.
+  if (isRepeated && completionOf(state, app)?.complete) repeatMigration(turn, app);
   stopUnwanted(turn, app);
   if (hasFailed(state, app) && isOptional(state, app)) putCompletion(turn, app, { complete: 1, failed: 0, skipped: "optional" });
   if (endedOf(state, app) > 0) return !hasFailed(state, app);
   if (state.instances.countOf(app.id) > 0) return false;
-  if (awaitedDependency(state, app) === undefined) scheduleInstances(turn, app, 1);
+  const isReady = awaitedDependency(state, app) === undefined;
+  const saved = isReady && !isRepeated ? backUpForMigration(turn, app) : ok(isReady);
+  if (!saved.ok)
+    putCompletion(turn, app, { failed: 1, message: `It did not start, because the backup before it failed: ${saved.error}` });
+  else if (saved.value) scheduleInstances(turn, app, 1);
   else setTimer(turn, `steady/${app.id}`, turn.nowMs + dependencyPollMs, { kind: "steadyCheck", appId: app.id });
   return false;
 }
@@ -39,9 +48,17 @@ export function skipMigration(turn: Turn, app: App): boolean {
   return isRunning || instances.ofApp(app.id).every(isUnreachable);
 }
 
-/** Without a deployment, a running task may finish, but no task starts. */
+/** Nothing waits for a migration that has been removed or scaled to 0. */
+export function dropIfRemoved(turn: Turn, appId: string): void {
+  if (!turn.state.dueMigrations.has(appId)) return;
+  const app = turn.state.root.apps.get(appId);
+  if (app?.lifecycle !== "once" || app.instances === 0) releaseDependants(turn, appId);
+}
+
+/** Without a deployment, a running task may finish, but a task starts only for replaced data. */
 export function settleMigration(turn: Turn, app: App): void {
   const { state } = turn;
+  if (state.dueMigrations.has(app.id)) return void runMigration(turn, app);
   const isRunning = state.instances.countWhere(app.id, (one) => isNew(app, one) && hasLiveTask(one)) > 0;
   if (endedOf(state, app) < app.instances && !isRunning)
     putCompletion(turn, app, { failed: 1, message: completionOf(state, app)?.message ?? "Its deployment was cancelled" });

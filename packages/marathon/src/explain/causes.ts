@@ -25,10 +25,10 @@ import { instancesOf } from "../state/coverage.ts";
 import { launchTokensLeft } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
-import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
+import { dataCauses, delayCauses, divergedCauses, newerCopyCauses, oldCopyCauses, operationCauses } from "./data-causes.ts";
 import { dataOutsideVolumes } from "./data-outside-volumes.ts";
 import { hostDataCauses } from "./host-data.ts";
-import { lifecycleCauses } from "./lifecycle-causes.ts";
+import { lifecycleCauses, migrationCauses } from "./lifecycle-causes.ts";
 import { sidecarCauses } from "./linked-causes.ts";
 import { volumePlacementCauses } from "./named-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
@@ -63,7 +63,12 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const waiting = state.deployments.ofApp(app.id).flatMap((deployment) => waitsFor(state, app, deployment));
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const waitsForOffers = queued.some(isWaitingForOffers);
-  const operations = [...operationCauses(state, app), ...newerCopyCauses(state, app), ...oldCopyCauses(state, app)];
+  const operations = [
+    ...operationCauses(state, app),
+    ...newerCopyCauses(state, app),
+    ...oldCopyCauses(state, app),
+    ...migrationCauses(state, app),
+  ];
   const data = dataCauses(state, app, waitsForOffers, nowMs);
   const hostData = waitsForOffers ? hostDataCauses(state, waitingSpec(state, app)) : [];
   const isHostAway = hostData.some(({ why }) => why !== "doesNotFit");
@@ -89,6 +94,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...moveCauses(state, app, nowMs),
     ...(operations.length > 0 ? [] : delayCauses(state, app)),
     ...sizeCauses(state, app),
+    ...divergedCauses(state, app),
   ];
 }
 

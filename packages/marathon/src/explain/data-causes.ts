@@ -6,6 +6,7 @@ import { isForeignAgent } from "../model/mismatch.ts";
 import { machineOf } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { hostPathsOf } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { newerCopyOf, supersedes, isMarkedOutdated } from "../state/newer-copies.ts";
 import { pendingCopiesOf } from "../state/release-copies.ts";
@@ -108,10 +109,22 @@ export function oldCopyCauses(state: MarathonState, app: App): WithoutText<Extra
   return found ? [{ kind: "oldVolumeCopy", host: machineOf(found.owner.agent), volumeId: found.volume.uuid }] : [];
 }
 
+export function divergedCauses(state: MarathonState, app: App): WithoutText<Extract<Cause, { kind: "divergedCopy" }>>[] {
+  return [app.id, ...volumeNamesOf(app)]
+    .flatMap((owner) => state.volumes.retained.ofApp(owner))
+    .filter(({ divergence }) => divergence === "written")
+    .slice(0, maxAgents)
+    .map(({ agent, volumes }) => ({ kind: "divergedCopy", host: machineOf(agent), volumeId: volumes[0]?.uuid ?? "" }));
+}
+
 function awaitedOperation(state: MarathonState, app: App, instance: Instance): Operation {
   if (instance.goal !== "Running" || !(isScheduled(instance) || isUnreachable(instance))) return undefined;
   const named = volumeNamesOf(app).flatMap((name) => state.volumes.named.get(name)?.volumes ?? []);
-  const volumes = [...(instance.reservation?.volumes ?? []), ...named];
+  const volumes = [
+    ...(instance.reservation?.volumes ?? []),
+    ...named,
+    ...hostPathsOf(state, [app]).map(({ id }) => ({ uuid: id })),
+  ];
   return operationBlocking(state, instance) ?? operationBlockingAll(state, app) ?? refillOf(state, volumes);
 }
 

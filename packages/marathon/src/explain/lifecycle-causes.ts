@@ -4,8 +4,10 @@ import { spanText } from "@mesolite/base";
 import { awaitedDependency } from "../deployments/run-migration.ts";
 import { isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
-import { completionOf, endedOf } from "../state/completions.ts";
+import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
+import { awaitedMigration } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { migrationBackups } from "../state/volume-operation-state.ts";
 
 export function lifecycleCauses(state: MarathonState, app: App): WithoutText<Cause>[] {
   const appId = app.id;
@@ -20,7 +22,10 @@ export function lifecycleCauses(state: MarathonState, app: App): WithoutText<Cau
   const [instance] = state.instances.ofApp(appId);
   if (instance && !isNew(app, instance)) return [{ kind: "migrating", waitsFor: "previousRun", appId }];
   if (instance) return instance.condition === "Running" ? [{ kind: "migrating", waitsFor: "exit", appId }] : [];
-  const dependency = state.deployments.hasApp(appId) ? awaitedDependency(state, app) : undefined;
+  if (migrationBackups(state, app.versionInfo.lastConfigChangeAt).some(({ finishedAtMs }) => finishedAtMs === undefined))
+    return [{ kind: "migrating", waitsFor: "backup", appId }];
+  const dependency =
+    state.deployments.hasApp(appId) || state.dueMigrations.has(appId) ? awaitedDependency(state, app) : undefined;
   return dependency === undefined ? [] : [{ kind: "migrating", waitsFor: "dependency", dependency, appId }];
 }
 
@@ -34,6 +39,7 @@ export function lifecycleText(
   if (cause.kind === "migrating")
     return {
       exit: `the migration has not exited yet. "mesolite logs ${cause.appId}" shows its output`,
+      backup: 'the migration waits for a backup of its data. "mesolite volumes operations" shows the progress',
       previousRun: "the migration waits until its previous run has stopped",
       dependency: `the migration waits until ${cause.dependency} is running and healthy`,
     }[cause.waitsFor];
@@ -41,4 +47,18 @@ export function lifecycleText(
     return `the changes of all earlier runs remain, because rollbacks and scaling neither undo nor start a migration. ${restart} runs this version`;
   if (cause.skipped === "optional") return `failed, but no app requires it. ${restart} runs it again`;
   return `${cause.instances > 1 ? `${cause.instances} instances ` : ""}completed ${spanText(nowMs - cause.atMs)} ago`;
+}
+
+type WaitsForMigration = WithoutText<Extract<Cause, { kind: "waitsForMigration" }>>;
+
+export function migrationCauses(state: MarathonState, app: App): WaitsForMigration[] {
+  const migration = app.instances > 0 ? awaitedMigration(state, app) : undefined;
+  return migration ? [{ kind: "waitsForMigration", migration: migration.id, hasFailed: hasFailed(state, migration) }] : [];
+}
+
+export function migrationText(cause: WaitsForMigration): string {
+  const { migration } = cause;
+  return cause.hasFailed
+    ? `the migration ${migration} has failed on the restored data. See "mesolite logs ${migration}", and retry with "mesolite restart ${migration}". To start without it, restore again with --skip-migrations`
+    : `waiting until the migration ${migration} has run on the restored data`;
 }

@@ -6,6 +6,7 @@ import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf } from "./causes.ts";
 import { causesAmong, visiblePart } from "./diagnose.ts";
+import { hostDataWaitText, missingHostData } from "./host-data.ts";
 import { mismatchText, renderCause } from "./messages.ts";
 import { type VolumeProblem, volumeProblemOf } from "./volume-causes.ts";
 import { volumeProblemText } from "./volume-messages.ts";
@@ -19,12 +20,13 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
   crashing: ["tasksFail", "backingOff"],
   delayed: ["tasksFail", "backingOff"],
   unhealthy: ["unhealthy"],
-  unreachable: ["waitsForVolumeOperation", "unreachable", "waitsForData"],
+  unreachable: ["waitsForVolumeOperation", "waitsForMigration", "unreachable", "waitsForData"],
   waiting: [
     "notConnected",
     "waitsForSecrets",
     "waitsForContent",
     "waitsForVolumeOperation",
+    "waitsForMigration",
     "newerVolumeCopy",
     "oldVolumeCopy",
     "waitsForData",
@@ -56,6 +58,8 @@ export function mainReason(
   const ofVolume = volumeProblemOf(state, app, nowMs);
   if (ofVolume && (current === "running" || isBlocking(ofVolume))) return oneLine(volumeProblemText(ofVolume));
   if (current === "running") return undefined;
+  const [lost] = missingHostData(state, app);
+  if (lost) return oneLine(hostDataWaitText(lost));
   const causes = causesOf(state, app, nowMs).filter(({ kind }) => kind !== "nothingToLaunch");
   const [cause = causes[0]] = (preferredKinds[current] ?? []).flatMap((kind) => causes.filter((one) => one.kind === kind));
   if (cause === undefined) return undefined;

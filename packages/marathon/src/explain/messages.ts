@@ -21,7 +21,7 @@ import { spanText, unreachable } from "@mesolite/base";
 import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
 import { dataOutsideVolumesText } from "./data-outside-volumes.ts";
-import { lifecycleText } from "./lifecycle-causes.ts";
+import { lifecycleText, migrationText } from "./lifecycle-causes.ts";
 import { namedVolumeText } from "./named-causes.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
@@ -29,12 +29,13 @@ import { evacuationText } from "./evacuation-text.ts";
 import { hostDataWaitText } from "./host-data.ts";
 import {
   dataName,
+  divergedText,
   keptSizeText,
   lostDataRemedy,
   nearlyFullText,
-  volumeProblemText,
   newerCopyText,
   oldCopyText,
+  volumeProblemText,
 } from "./volume-messages.ts";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
@@ -114,6 +115,10 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `waiting for the ${cause.operation} of ${cause.target} to finish (operation ${cause.operationId})${detail(cause.message)}`;
     case "volumeOperationDelayed":
       return `the ${cause.operation} of ${cause.target} is delayed (operation ${cause.operationId})${detail(cause.message)}`;
+    case "waitsForMigration":
+      return migrationText(cause);
+    case "divergedCopy":
+      return divergedText(cause);
     case "oldVolumeCopy":
       return oldCopyText(cause);
     case "newerVolumeCopy":

@@ -55,3 +55,8 @@ export function oldCopyText({ host, volumeId }: CauseOf<"oldVolumeCopy">): strin
   const id = volumeId.slice(0, 8);
   return `the volume ${id} on ${host} is an old copy, and tasks start when the machine with the newer one returns. If that machine is lost, run "mesolite volumes restore ${id}" for the latest backup, or add "--from ${id}" to continue with the old data`;
 }
+
+export function divergedText({ host, volumeId }: Pick<CauseOf<"divergedCopy">, "host" | "volumeId">): string {
+  const id = volumeId.slice(0, 8);
+  return `the old copy ${id} on ${host} was written after its replacement, so it may have data that the current copy lacks. Download it with "mesolite volumes export ${id}", and then remove it with "mesolite volumes delete ${id}"`;
+}

@@ -17,6 +17,8 @@ import type { App } from "../runspec/app/app.ts";
 import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import { parentId } from "../runspec/path-id.ts";
+import { appsWithin } from "../runspec/root.ts";
 import type { HostPin, PinnedHost } from "../state/host-pins.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -91,6 +93,36 @@ export function releaseHost(turn: Turn, appId: string, host: string): void {
   }
 }
 
+/** Changes the record of a machine for an app and the services that share the paths. */
+function changeHost(turn: Turn, appId: string, paths: readonly string[], change: (host: PinnedHost) => PinnedHost): void {
+  for (const pin of pinsSharing(turn.state.hostPins, appId, paths)) {
+    const hosts = new Map<string, PinnedHost>();
+    for (const host of pin.hosts.map(change)) {
+      const known = hosts.get(host.host);
+      hosts.set(host.host, known ? { ...known, instances: known.instances + host.instances } : host);
+    }
+    putPin(turn, pin.appId, { ...pin, hosts: [...hosts.values()] });
+  }
+}
+
+/** Makes an app follow its restored volumes to another machine. It waits there for the paths that the machine lacks. */
+export function movePin(turn: Turn, appId: string, from: string, to: string): void {
+  const paths = turn.state.hostPins.get(appId)?.paths ?? [];
+  if (paths.length === 0) return releaseHost(turn, appId, from);
+  changeHost(turn, appId, paths, (one) => (one.host === from ? { ...one, host: to, confirmed: undefined } : one));
+}
+
+/** Records that a new agent has been checked for a path, and whether the app may use the path there. */
+export function confirmPath(turn: Turn, appId: string, path: string, { host, agentId }: Machine, isUsable: boolean): void {
+  changeHost(turn, appId, [path], (one) => {
+    if (one.host !== host || one.agentId === agentId) return one;
+    const others = Object.entries(one.confirmed ?? {}).filter(([id]) => turn.state.agents.byId.has(id));
+    const paths = new Set([...(one.confirmed?.[agentId] ?? []), ...(isUsable ? [path] : [])]);
+    return { ...one, confirmed: { ...Object.fromEntries(others), [agentId]: [...paths] } };
+  });
+  if (isUsable) for (const { role } of appsWithin(turn.state.root, parentId(appId))) wantRevive(turn, role);
+}
+
 /** Returns the apps that are pinned to the machine of an agent. */
 export function pinsOn({ hostPins, agents }: MarathonState, agentId: string): (PinnedHost & Pick<HostPin, "appId">)[] {
   const machine: Machine = agents.byId.get(agentId)?.agent ?? { agentId, host: "" };
@@ -128,7 +160,14 @@ function withMachinesOf(known: readonly PinnedHost[], instances: readonly Instan
     const size = (sizes.get(`${i} ${configVersion}`) ?? 0) + 1;
     sizes.set(`${i} ${configVersion}`, size);
     byHost.set(host, i);
-    hosts[i] = { ...(hosts[i] ?? { isUntried: true }), host, agentId, instances: Math.max(hosts[i]?.instances ?? 0, size) };
+    const confirmed = hosts[i]?.agentId === agentId ? hosts[i].confirmed : undefined;
+    hosts[i] = {
+      ...(hosts[i] ?? { isUntried: true }),
+      host,
+      agentId,
+      confirmed,
+      instances: Math.max(hosts[i]?.instances ?? 0, size),
+    };
   }
   return hosts;
 }

@@ -4,6 +4,7 @@ import { unavailableSecrets } from "../model/stored-secret.ts";
 import { needsContent } from "../runspec/stored-images.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import { awaitedMigration } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
 import { isOnWrongSideOfCopy } from "../state/release-copies.ts";
@@ -59,7 +60,8 @@ export function mayLaunch(turn: ReadContext, entry: QueueEntry, app: App): boole
 /** Whether nothing but the lack of an offer prevents a launch from this definition. */
 export function isUnblocked({ state, nowMs }: ReadContext, spec: App): boolean {
   const run = state.jobs.runs.get(spec.id)?.run;
-  if (run?.ends || operationBlockingAll(state, spec) || isOnWrongSideOfCopy(state, spec)) return false;
+  if (run?.ends || operationBlockingAll(state, spec) || isOnWrongSideOfCopy(state, spec) || awaitedMigration(state, spec))
+    return false;
   // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
   if (run && nowMs >= retryDeadlineMs(run) && isFailing(run, state.instances.ofApp(spec.id).filter(hasLiveTask), nowMs))
     return false;

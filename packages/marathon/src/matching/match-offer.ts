@@ -81,8 +81,9 @@ export function matchOffer(
 ): MatchResult {
   const offered = offer.allocation_info?.role ?? app.role;
   if (offered !== app.role) return refuse([{ reason: "UnfulfilledRole", wanted: app.role, offered }]);
-  if (context.hostData && pool.instanceId === undefined) {
-    const elsewhere = hostDataMismatches(context.hostData, app, { agentId: offer.agent_id.value, host: offer.hostname });
+  if (context.hostData) {
+    const agent = { agentId: offer.agent_id.value, host: offer.hostname };
+    const elsewhere = hostDataMismatches(context.hostData, app, agent, pool.instanceId !== undefined);
     if (elsewhere.length > 0) return refuse(elsewhere);
   }
   if (context.allows?.(app, offer) === false) return refuse([{ reason: "NoCorrespondingReservationFound" }]);

@@ -18,9 +18,28 @@ export function isSameMachine(a: Machine, b: Machine | undefined): boolean {
   return a.host === b?.host || a.agentId === b?.agentId;
 }
 
-export function hostDataMismatches(state: PinState, app: App, agent: Machine): Mismatch[] {
-  const isAllowed = requiredHostsOf(state, app)?.some((host) => isSameMachine(host, agent)) ?? true;
-  return isAllowed ? [] : [{ reason: "NoCorrespondingReservationFound" }];
+/** @param isPlaced whether the instance's volumes already determine its agent */
+export function hostDataMismatches(state: PinState, app: App, agent: Machine, isPlaced: boolean): Mismatch[] {
+  if (state.hostPins.size === 0 && app.runOf === undefined) return [];
+  const isAllowed = isPlaced || (requiredHostsOf(state, app)?.some((host) => isSameMachine(host, agent)) ?? true);
+  const lacksData = hostDataOf(app).some((path) =>
+    hostsWithPath(state.hostPins, app, path).some((host) => host.host === agent.host && !hasPath(host, agent.agentId, path)),
+  );
+  return isAllowed && !lacksData ? [] : [{ reason: "NoCorrespondingReservationFound" }];
+}
+
+/** Returns the machines on which the app, or else another service of its project, has used a path. */
+export function hostsWithPath(pins: HostPins, app: App, path: string): readonly PinnedHost[] {
+  const id = app.runOf ?? app.id;
+  const own = pins.get(id);
+  const found =
+    own?.paths.includes(path) && appliesTo(own, app) ? [own] : staysWithHostData(app) ? pinsSharing(pins, id, [path]) : [];
+  return found.flatMap(({ paths, hosts }) => (paths.includes(path) ? hosts : []));
+}
+
+/** Whether an agent with the name of a pinned host may use a path. */
+export function hasPath(host: PinnedHost, agentId: string, path: string): boolean {
+  return host.agentId === agentId || (host.isUntried ?? host.confirmed?.[agentId]?.includes(path) ?? false);
 }
 
 /** Returns the machines on one of which the app's next instance must start, or undefined if it may start anywhere. */

@@ -6,7 +6,7 @@ import type { RepositoryCheck } from "./repository-check.ts";
 export interface BackupSubject {
   /** The ID of the app or pod, or the full name of a named volume. */
   readonly target: string;
-  /** Absent for a named volume. */
+  /** Absent for a named volume. For a host path, the absolute path on the machine. */
   readonly containerPath?: string | undefined;
   readonly number?: number | undefined;
   /** The ID that the volume had before its first move or restore. */
@@ -33,6 +33,9 @@ export interface SavedBackup {
   /** Marathon's framework ID, which a rebuilt cluster keeps. */
   readonly cluster: string;
   readonly isScheduled: boolean;
+  readonly isBeforeMigration?: true | undefined;
+  /** The last successful release of the volumes' project. */
+  readonly release?: number | undefined;
   readonly volumes: readonly SavedVolume[];
 }
 
@@ -60,7 +63,13 @@ export function tagValues(tags: readonly string[], key: string): readonly string
 const maxTags = 255;
 
 /** The `target` tags are for people who use `restic snapshots --tag`. */
-export function backupTags({ cluster, isScheduled, volumes }: Omit<SavedBackup, "id" | "timeMs">): string[] {
+export function backupTags({
+  cluster,
+  isScheduled,
+  isBeforeMigration,
+  release,
+  volumes,
+}: Omit<SavedBackup, "id" | "timeMs">): string[] {
   const described = volumes.map(({ name, target, containerPath, number, uuid, sizeMiB, usedMiB }) =>
     [name, target, containerPath, number, uuid, sizeMiB, usedMiB].map((field) => escaped(String(field ?? ""))).join(":"),
   );
@@ -69,6 +78,8 @@ export function backupTags({ cluster, isScheduled, volumes }: Omit<SavedBackup, 
     ...new Set(volumes.map(({ target }) => `target=${target}`)),
     ...described.map((text) => `volume=${text}`),
     ...(isScheduled ? ["scheduled"] : []),
+    ...(isBeforeMigration ? ["before-migration"] : []),
+    ...(release === undefined ? [] : [`release=${release}`]),
   ];
   const names = volumes.flatMap(({ name, writers = [] }) =>
     writers.map(({ service, number, hostName }) => `writer=${name}:${service}:${number}:${hostName}`),
@@ -96,7 +107,15 @@ export function savedBackupOf({ id, timeMs, tags }: TaggedSnapshot): SavedBackup
   });
   return cluster === undefined || volumes.length === 0
     ? undefined
-    : { id, timeMs, cluster, isScheduled: tags.includes("scheduled"), volumes };
+    : {
+        id,
+        timeMs,
+        cluster,
+        isScheduled: tags.includes("scheduled"),
+        isBeforeMigration: tags.includes("before-migration") || undefined,
+        release: amount(tagValues(tags, "release")[0]),
+        volumes,
+      };
 }
 
 function writersIn(tags: readonly string[]): ReadonlyMap<string, readonly VolumeWriter[]> {

@@ -15,11 +15,13 @@ export interface VolumeCopy {
   readonly sinceMs: number;
 }
 
-/** The volumes of one instance, or one named volume. */
+/** The volumes of one instance, one named volume, or one host path. */
 export interface VolumeSet {
   /** The ID of the app or pod, or the full name of the named volume. */
   readonly owner: string;
   readonly isNamed: boolean;
+  /** A host path has no reservation. Its path and ID are in `parts`, and `users` are the apps that mount it or a part of it. */
+  readonly hostPath?: { readonly users: readonly string[] } | undefined;
   readonly role: string;
   /** Absent if the volumes have never been created. */
   readonly current?: VolumeCopy | undefined;
@@ -48,7 +50,7 @@ export type DataSource =
 export interface TransferOrder {
   readonly id: string;
   readonly agentId: string;
-  readonly transfer: Transfer;
+  readonly transfer: Transfer | { readonly kind: "outdate"; readonly persistenceIds: readonly string[] };
 }
 
 /** The per-instance volume that a release has copied into a named volume. */
@@ -63,7 +65,7 @@ export interface VolumeOrigin {
 /** The stored form of an operation. */
 export interface VolumeOperationRecord extends Pick<
   VolumeOperation,
-  "id" | "kind" | "target" | "volumeIds" | "stops" | "from" | "step" | "message" | "backup" | "isScheduled"
+  "id" | "kind" | "target" | "volumeIds" | "stops" | "from" | "step" | "message" | "backup" | "isScheduled" | "migrations"
 > {
   /** Orders the operations. */
   readonly sequence: number;
@@ -76,6 +78,18 @@ export interface VolumeOperationRecord extends Pick<
   readonly copiedFrom?: VolumeOrigin | undefined;
   /** The agent of the new volumes. Without it, Marathon chooses one. */
   readonly to?: AgentInfo | undefined;
+  /** The apps that stop because they depend on `migrations`. */
+  readonly dependants?: readonly string[] | undefined;
+  /** For a backup, the configuration version of the migrations that wait for it. */
+  readonly beforeMigration?: string | undefined;
+  /** The images that the new agent has got. */
+  readonly pulledImages?: readonly string[] | undefined;
+  /** For a move, the apps that were healthy. If one does not start on the new agent, the volumes move back. */
+  readonly wereHealthy?: readonly string[] | undefined;
+  /** Set for that second move, which is not reversed. */
+  readonly isReturn?: boolean | undefined;
+  /** Set from the switch until the old copies are marked. A store that is restored later must not find them unmarked. */
+  readonly marksOldCopies?: boolean | undefined;
   readonly waitsForCapacity?: boolean | undefined;
   /** Set when the operation waits for job runs. Further runs then wait for the operation. */
   readonly holdsRuns?: true | undefined;
@@ -100,9 +114,26 @@ export function isReplacing({ kind }: Pick<VolumeOperation, "kind">): boolean {
   return kind === "move" || kind === "restore" || kind === "import";
 }
 
+/** Whether the operation reads only a backup, and not the volumes. */
+export function readsBackup({ kind }: Pick<VolumeOperation, "kind">): boolean {
+  return kind === "verify" || kind === "download";
+}
+
+/** @param kind that of an operation or a transfer */
+export function usesRepository(kind: VolumeOperation["kind"] | TransferOrder["transfer"]["kind"]): boolean {
+  return ["backup", "restore", "hostRestore", "verify", "download"].includes(kind);
+}
+
+/** Whether the old data may have been replaced. An agent exchanges a host path before Marathon switches. */
+export function isIrreversible({ step, sets }: VolumeOperationRecord): boolean {
+  return step === "starting" || (step === "finishing" && sets.some(({ hostPath }) => hostPath));
+}
+
 /** Returns the new volumes that are not in use yet, and may be incomplete. */
 export function partialCopiesOf({ step, sets, finishedAtMs }: VolumeOperationRecord): readonly VolumeCopy[] {
-  return step === "starting" || finishedAtMs !== undefined ? [] : sets.flatMap(({ next }) => next ?? []);
+  return step === "starting" || finishedAtMs !== undefined
+    ? []
+    : sets.flatMap(({ next, hostPath }) => (next && !hostPath ? next : []));
 }
 
 /** Returns the name by which users know an agent. In a cluster from `mesolite init`, its host is only an IP address. */

@@ -1,4 +1,4 @@
-import type { UploadLosses, UploadStatus } from "@mesolite/base";
+import type { HostPathQuery, UploadLosses, UploadStatus } from "@mesolite/base";
 
 /** An agent's report on one of its volumes. */
 export interface VolumeReport {
@@ -16,6 +16,8 @@ export interface VolumeReport {
    * `outdated`: Marathon has marked it as an old copy.
    */
   readonly content?: "partial" | "unused" | "mounted" | "outdated" | undefined;
+  /** For an old copy that was marked with its age: whether it has been written since. Absent while that is still possible. */
+  readonly isDiverged?: boolean | undefined;
   readonly files?: UploadStatus | undefined;
   /** The volume's directory does not exist. */
   readonly isMissing?: boolean | undefined;
@@ -35,4 +37,11 @@ export interface VolumesMeasuredEvent {
   readonly agentId: string;
   /** `gone`: the agent was marked gone, or the master does not know it. */
   readonly volumes: readonly VolumeReport[] | "gone";
+}
+
+export interface HostPathsCheckedEvent {
+  readonly kind: "hostPathsChecked";
+  readonly agentId: string;
+  /** The queries whose data the agent has. */
+  readonly present: readonly HostPathQuery[];
 }

@@ -53,11 +53,17 @@ export function accessOfPod({ user, containers, volumes, networks, linuxInfo }: 
 }
 
 /** @param persistent the paths of the app's persistent volumes; a relative host path may refer to one of them */
-function accessOfVolume({ hostPath, mode, external }: Volume, field: string, persistent: ReadonlySet<string>): HostAccess[] {
+function accessOfVolume(
+  { hostPath, mode, external, backup }: Volume,
+  field: string,
+  persistent: ReadonlySet<string>,
+): HostAccess[] {
   const isOwn = hostPath !== undefined && !hostPath.startsWith("/") && persistent.has(hostPath);
   const options = external ? externalOptionsOf(external) : [];
   return [
-    ...(isOwn ? [] : accessOfHostPath(hostPath, mode === "RO", `${field}/hostPath`)),
+    ...(isOwn ? [] : accessOfHostPath(hostPath, mode === "RO", `${field}/hostPath`)).map((one) =>
+      backup ? { ...one, isSaved: true } : one,
+    ),
     ...when(external !== undefined, "external_volumes", `${field}/external/name`, external?.name ?? ""),
     ...options.flatMap(({ key }) => when(!harmlessVolumeOptions.has(key), "privileged", `${field}/external/options`, key)),
   ];

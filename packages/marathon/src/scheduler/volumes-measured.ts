@@ -1,3 +1,4 @@
+import { putRetained } from "../instances/volume-records.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import { persistenceIdOf } from "../model/reservation.ts";
@@ -16,6 +17,7 @@ export function onVolumesMeasured(turn: Turn, { agentId, volumes }: VolumesMeasu
   const isFound = ({ uuid }: { readonly uuid: string }): boolean => found.some((one) => one.uuid === uuid);
   reports.set(agentId, volumes);
   for (const { appId, doubt } of state.volumes.retained.values()) if (doubt) turn.touchedApps.add(appId);
+  recordDivergence(turn);
   if (found.length === 0 && volumes !== "gone" && !volumes.some(({ isMissing }) => isMissing)) return;
   for (const { appId, reservation } of state.instances.onAgent(agentId)) {
     if (reservation) turn.touchedApps.add(appId);
@@ -45,13 +47,27 @@ export function agentsWithVolumes({ root, instances, volumes, agents }: Marathon
   return ids;
 }
 
-/** Returns the persistence IDs of the old copies on an agent that it does not know to be outdated. */
-export function unmarkedOldCopies({ volumes: { retained, reports } }: MarathonState, agentId: string): readonly string[] {
-  return [...retained.values()].flatMap(({ appId, reason, volumes }) =>
+function recordDivergence(turn: Turn): void {
+  const { retained, reports } = turn.state.volumes;
+  for (const kept of retained.values()) {
+    if (kept.divergence !== "unknown") continue;
+    const results = kept.volumes.map(({ uuid }) => reports.get(uuid)?.isDiverged);
+    if (results.includes(true)) putRetained(turn, { ...kept, divergence: "written" });
+    else if (!results.includes(undefined)) putRetained(turn, { ...kept, divergence: undefined });
+  }
+}
+
+/** Returns the old copies on an agent that it does not know to be outdated, with their age if they may have been written since. */
+export function unmarkedOldCopies(
+  { volumes: { retained, reports } }: MarathonState,
+  agentId: string,
+  nowMs: number,
+): readonly { readonly id: string; readonly ageMs?: number }[] {
+  return [...retained.values()].flatMap(({ appId, reason, volumes, divergence, sinceMs }) =>
     (reason === "moved" || reason === "replaced" ? volumes : []).flatMap((volume) => {
       const report = reports.get(volume.uuid);
       const isUnmarked = report?.agentId === agentId && report.content !== "outdated" && report.content !== "partial";
-      return isUnmarked ? persistenceIdOf(appId, volume) : [];
+      return isUnmarked ? { id: persistenceIdOf(appId, volume), ...(divergence && { ageMs: Math.max(0, nowMs - sinceMs) }) } : [];
     }),
   );
 }

@@ -14,6 +14,14 @@ export interface VolumeRecovery {
   readonly volumeIds?: readonly string[];
 }
 
+/** The last verification of a volume's backups that has passed. */
+export interface Verification {
+  /** As in `BackupSubject`. */
+  readonly uuid: string;
+  readonly backupId: string;
+  readonly atMs: number;
+}
+
 /** The place of one volume in the schedule. */
 export interface BackupTiming {
   /** The inputs from which the times were computed. */
@@ -24,7 +32,7 @@ export interface BackupTiming {
   retryMs?: number;
 }
 
-/** Only `openedRepository`, `cleaner`, `check` and `recovery` are stored. The rest follows from the repository. */
+/** Only `openedRepository`, `cleaner`, `check`, `verifications` and `recovery` are stored. The rest follows from the repository. */
 export interface BackupState {
   /** Newest first, including those of other clusters. Undefined until the repository has been read. */
   all: readonly SavedBackup[] | undefined;
@@ -48,13 +56,16 @@ export interface BackupState {
   /** The host name of the leader that may hold the repository's exclusive lock. */
   cleaner: string | undefined;
   check: RepositoryCheck | undefined;
+  readonly verifications: Map<string, Verification>;
   recovery: VolumeRecovery | undefined;
   recoverySinceMs?: number | undefined;
   /** When the recovery last tried to restore each volume. */
   readonly recoveryAttempts: Map<string, number>;
 }
 
-export function newBackupState(stored: Pick<BackupState, "openedRepository" | "recovery" | "cleaner" | "check">): BackupState {
+export function newBackupState(
+  stored: Pick<BackupState, "openedRepository" | "recovery" | "cleaner" | "check" | "verifications">,
+): BackupState {
   const catalog = { all: undefined, byTarget: new Map(), latest: new Map(), recorded: 0, unlisted: [] };
   return { ...catalog, checkedAtMs: 0, timings: new Map(), ...stored, recoveryAttempts: new Map() };
 }

@@ -10,10 +10,12 @@ export interface HostPin {
 }
 
 export interface PinnedHost {
-  /** Identifies the machine, because the data outlives an agent ID. */
+  /** Finds the machine again, because the data outlives an agent ID. */
   readonly host: string;
   /** The agent that last ran the app there. */
   readonly agentId: string;
+  /** Another agent with this host name may be a new machine. These are the paths that it has, or may start without, by its ID. */
+  readonly confirmed?: Readonly<Record<string, readonly string[]>> | undefined;
   /** The number of instances that belong on the machine. */
   readonly instances: number;
   /** Set until a task has run there. A machine that cannot even start the first task has no data to return to. */

@@ -42,3 +42,16 @@ export function replaceKnownAgents(agents: KnownAgents, listed: readonly KnownAg
   for (const { agent, ip, total } of listed) agents.byId.set(agent.agentId, { agent, ip, total });
   agents.revision++;
 }
+
+const hostIndexes = new WeakMap<KnownAgents, { readonly revision: number; readonly byHost: Map<string, AgentInfo[]> }>();
+
+export function agentsOnHost(agents: KnownAgents, host: string): readonly AgentInfo[] {
+  let index = hostIndexes.get(agents);
+  if (index?.revision !== agents.revision) {
+    index = { revision: agents.revision, byHost: new Map() };
+    for (const { agent } of agents.byId.values())
+      if (!index.byHost.get(agent.host)?.push(agent)) index.byHost.set(agent.host, [agent]);
+    hostIndexes.set(agents, index);
+  }
+  return index.byHost.get(host) ?? [];
+}

@@ -77,6 +77,8 @@ export interface MarathonState {
   /** The major versions of the inspected PostgreSQL images, by ID and by digest, oldest first. */
   readonly postgresVersions: Map<string, string>;
   readonly hostPins: HostPins;
+  /** The migrations that have not succeeded since their data was replaced. */
+  readonly dueMigrations: Set<string>;
   /** Keyed by app ID. */
   readonly replicas: Map<string, ReplicaRecord>;
   /** The launch queue, with one entry for each app that has had something to launch. */

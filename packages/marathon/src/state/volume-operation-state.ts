@@ -1,7 +1,7 @@
 import type { TransferStatus } from "@mesolite/base";
 import { type Instance, hasLiveTask } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
-import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { isReplacing, partialCopiesOf, readsBackup, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isRunSpecId } from "../runspec/path-id.ts";
@@ -55,15 +55,28 @@ export class VolumeOperations {
  * `volume`: reads or replaces the volume. `user`: has begun, and will restart the app. `agent`: runs a transfer there. `holder`: owns
  * the reservation with this label. `instance`, `name`, `unplaced`: prevents launches of the instance, of the users of the named
  * volume, or of the app's instances without volumes. `paused`: may pause the users of the instance's or the named volume's data.
- * `starting`: is starting its users on the agent. `runs`: prevents new job runs on the named volume.
+ * `starting`: is starting its users on the agent. `runs`: prevents new job runs on the named volume. `held`: prevents all
+ * launches of the app.
  */
-type Relation = "volume" | "user" | "agent" | "holder" | "instance" | "name" | "unplaced" | "paused" | "starting" | "runs";
+type Relation =
+  | "volume"
+  | "user"
+  | "agent"
+  | "holder"
+  | "instance"
+  | "name"
+  | "unplaced"
+  | "paused"
+  | "starting"
+  | "runs"
+  | "held";
 
 function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string}`> {
-  const { step, sets, order, holdId, copiedFrom } = record;
-  if (step !== "waiting") for (const id of record.stops) yield `user ${id}`;
+  const { step, sets, order, holdId, copiedFrom, migrations = [], dependants = [] } = record;
+  if (step !== "waiting") for (const id of [...record.stops, ...migrations, ...dependants]) yield `user ${id}`;
   if (step === "starting") {
     yield `starting ${sets[0]?.next?.agent.agentId}`;
+    for (const { isNamed, owner } of record.marksOldCopies ? sets : []) yield isNamed ? `name ${owner}` : `held ${owner}`;
     return;
   }
   for (const id of record.volumeIds) yield `volume ${id}`;
@@ -72,8 +85,12 @@ function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string
   if (order) yield `agent ${order.agentId}`;
   const isStopped = step === "stopping" || step === "finishing";
   if (copiedFrom && isStopped) yield `instance ${copiedFrom.instanceId}`;
-  for (const { owner, isNamed, current } of sets) {
-    if (!current || copiedFrom) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
+  if (isStopped) for (const id of [...migrations, ...dependants]) yield `held ${id}`;
+  for (const { owner, isNamed, current, hostPath } of readsBackup(record) ? [] : sets) {
+    if (hostPath) {
+      const relation = isStopped ? "held" : order && !isReplacing(record) ? "paused" : undefined;
+      if (relation) for (const id of hostPath.users) yield `${relation} ${id}`;
+    } else if (!current || copiedFrom) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
     else if (isStopped) yield isNamed ? `name ${owner}` : `instance ${current.instanceId}`;
     else if (record.holdsRuns && isNamed) yield `runs ${owner}`;
     else if (order && !isReplacing(record)) yield `paused ${isNamed ? owner : current.instanceId}`;
@@ -94,7 +111,7 @@ export function operationOfVolume({ volumeOperations }: OperationView, uuid: str
   return all.find(isReplacing) ?? all[0];
 }
 
-/** Returns the operation that must switch a named volume before any task of the definition may be launched. */
+/** Returns the operation that must switch before any task of the definition may be launched. */
 export function operationBlockingAll(
   { volumeOperations, instances }: OperationView & { readonly instances: InstanceIndex },
   spec: App,
@@ -104,12 +121,14 @@ export function operationBlockingAll(
     volumeNamesOf(spec).flatMap((name) => volumeOperations.find(relation, name))[0];
   const holding = isRunSpecId(spec.id) ? first("runs") : undefined;
   // The running tasks of a run may be unable to finish without its other tasks.
-  return holding && !instances.ofApp(spec.id).some(hasLiveTask) ? holding : first("name");
+  return holding && !instances.ofApp(spec.id).some(hasLiveTask)
+    ? holding
+    : (first("name") ?? volumeOperations.find("held", spec.runOf ?? spec.id)[0]);
 }
 
 /** Whether a backup or an export may have paused the instance, so that it cannot respond to health checks. */
 export function mayBePaused({ volumeOperations }: OperationView, spec: App, instanceId: string): boolean {
-  return [instanceId, ...volumeNamesOf(spec)].some((id) => volumeOperations.find("paused", id).length > 0);
+  return [instanceId, spec.id, ...volumeNamesOf(spec)].some((id) => volumeOperations.find("paused", id).length > 0);
 }
 
 /** Returns the operation that must switch the instance's own volumes before the instance may be launched. */
@@ -122,4 +141,11 @@ export function operationBlocking({ volumeOperations }: OperationView, instance:
 export function isBeingRefilled({ volumeOperations }: OperationView, { reservation }: Instance): boolean {
   const operations = reservation?.volumes.flatMap(({ uuid }) => volumeOperations.find("volume", uuid)) ?? [];
   return operations.some(({ kind }) => kind === "restore" || kind === "import");
+}
+
+/** Returns the backups for the migrations with this configuration version. */
+export function migrationBackups({ volumeOperations }: OperationView, version: string): readonly VolumeOperationRecord[] {
+  return [...volumeOperations.active.values(), ...volumeOperations.finished.values()].filter(
+    (one) => one.beforeMigration === version,
+  );
 }

@@ -53,6 +53,8 @@ export interface RetainedVolumes extends InstanceVolumes {
    * `unchecked`: it waits for its agent's report. `conflicting`: a user must choose between it and an older copy.
    */
   readonly doubt?: "unchecked" | "conflicting" | undefined;
+  /** Set for an old copy whose users could not be stopped, unless its agent has reported that they have not written since. */
+  readonly divergence?: "unknown" | "written" | undefined;
 }
 
 /** Whether an operation has left the volumes behind. They are never reused. */

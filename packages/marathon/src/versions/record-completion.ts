@@ -1,11 +1,13 @@
 /** Decides what the end of a task means for an app with a `lifecycle`, and stores the result. */
 import type { TaskStatus } from "@mesolite/wire";
 import { recordHistory, taskFacts } from "../history/record-history.ts";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { type Instance, isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type Completion, completionOf, endedOf } from "../state/completions.ts";
+import { migrationAmong } from "../state/due-migrations.ts";
 import { isKillRequested } from "../state/kill-state.ts";
-import { definitionOf } from "../state/spec-of.ts";
+import { definitionOf, specOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { markHealthy } from "./version-health.ts";
@@ -81,6 +83,25 @@ export function putCompletion(turn: Turn, app: App, change: Partial<Completion>)
   turn.state.completions.set(app.id, record);
   turn.persist(storeKeys.completion(app.id), record);
   turn.touchedApps.add(app.id);
+  if (record.complete > 0 && record.skipped !== "notRun") releaseDependants(turn, app.id);
+}
+
+/** Has a migration run again, and keeps its dependants from starting until it has succeeded. */
+export function repeatMigration(turn: Turn, app: App): void {
+  turn.state.dueMigrations.add(app.id);
+  turn.persist(storeKeys.dueMigration(app.id), app.id);
+  putCompletion(turn, app, { complete: 0, failed: 0, retries: 0, skipped: undefined });
+}
+
+export function releaseDependants(turn: Turn, migrationId: string): void {
+  const { dueMigrations, queue, root, revive } = turn.state;
+  if (!dueMigrations.delete(migrationId)) return;
+  turn.persist(storeKeys.dueMigration(migrationId), undefined);
+  for (const id of queue.keys()) {
+    const app = root.apps.get(specOf(turn.state, id)?.runOf ?? id);
+    if (app && migrationAmong(root, app, [migrationId])) resetDelay(turn, id);
+  }
+  revive.lastAtMs = -Infinity;
 }
 
 /** Forgets the outcomes of a replaced definition, and of the instances that scaling has removed. */

@@ -17,11 +17,17 @@ export function backupStatusOf(
   state: Pick<MarathonState, "root" | "jobs" | "backups" | "config">,
   target: string,
   { uuid, originId = uuid, name, containerPath }: ReservedVolume,
-): Pick<Volume, "lastBackupAt" | "lacksBackup"> {
+): Pick<Volume, "lastBackupAt" | "lastVerifiedAt" | "lacksBackup" | "isUnsaved"> {
   const { backups, config } = state;
   if (config.backupRepository === undefined || (!backups.all && backups.problem === undefined)) return {};
   const last = backups.latest.get(originId);
   const settings = backupSettingsOf(state, { target, containerPath: name === undefined ? containerPath : undefined });
   const lacksBackup = settings && settings.enabled !== false && (!last || isOverdue(backups, backups.timings.get(originId)));
-  return { ...(last && { lastBackupAt: timestampOf(last.timeMs) }), ...(lacksBackup && { lacksBackup }) };
+  const verified = backups.verifications.get(originId);
+  return {
+    ...(verified && { lastVerifiedAt: timestampOf(verified.atMs) }),
+    ...(settings?.enabled === false && { isUnsaved: true }),
+    ...(last && { lastBackupAt: timestampOf(last.timeMs) }),
+    ...(lacksBackup && { lacksBackup }),
+  };
 }

@@ -6,8 +6,8 @@ import { absoluteId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { CatalogEntry } from "../state/backup-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { currentVolumes, currentVolumesOf, targetsOf } from "./current-volumes.ts";
-import { repositoryProblem } from "./plan-backup.ts";
+import { currentHostPaths, currentVolumes, currentVolumesOf, targetsOf } from "./current-volumes.ts";
+import { isDamaged, repositoryProblem } from "./plan-backup.ts";
 
 interface BackupQuery {
   readonly from?: string | undefined;
@@ -19,6 +19,7 @@ interface ChosenBackup extends BackupSubject {
   readonly snapshotId: string;
   readonly name: string;
   readonly timeMs: number;
+  readonly release: number | undefined;
 }
 
 /** A team of another cluster may have the same name, so only an administrator sees that cluster's backups. */
@@ -31,11 +32,11 @@ export function entriesOf(state: MarathonState, typed: string): readonly Catalog
   const { byTarget } = state.backups;
   const entries = targetsOf(state, absoluteId(typed)).flatMap((target) => byTarget.get(target) ?? []);
   if (entries.length > 0 || !/^[\da-f-]{4,}$/.test(typed)) return entries.sort((a, b) => b.backup.timeMs - a.backup.timeMs);
-  const [found, another] = [...currentVolumes(state)].filter(({ id }) => id.startsWith(typed));
+  const [found, another] = [...currentVolumes(state, true)].filter(({ id }) => id.startsWith(typed));
   return !found || another ? [] : (byTarget.get(found.target) ?? []).filter(({ volume }) => volume.uuid === found.uuid);
 }
 
-/** Chooses the data for each volume of a restore. A backup of another cluster is used only if the request has its ID. */
+/** Chooses the data for each volume of a restore. A damaged backup, or one of another cluster, is used only if the request has its ID. */
 export function chooseBackups(
   state: MarathonState,
   subjects: readonly BackupSubject[],
@@ -58,14 +59,16 @@ export function chooseBackups(
   for (const subject of subjects) {
     const visible = (given ?? byTarget.get(subject.target) ?? []).filter((entry) => isVisible(state, entry, canView));
     const eligible = visible.filter(
-      ({ backup }) => isInTime(backup.timeMs) && (id ? backup.id.startsWith(id) : backup.cluster === state.frameworkId),
+      ({ backup }) =>
+        isInTime(backup.timeMs) &&
+        (id ? backup.id.startsWith(id) : backup.cluster === state.frameworkId && !isDamaged(state.backups, backup)),
     );
     if (id && eligible.some(({ backup }) => backup !== eligible[0]?.backup))
       return err({ kind: "unprocessable", message: `Several backups have an ID that starts with ${id}. Give more of the ID` });
     const isOnly = subjects.length === 1 && given !== undefined;
     const entry = entryFor(state, subject, counterparts(subject, eligible, isOnly), given !== undefined);
     if (!entry) return err({ kind: "notFound", message: noBackupText(state, subject, query, visible, eligible) });
-    chosen.push({ ...entry.volume, snapshotId: entry.backup.id, timeMs: entry.backup.timeMs });
+    chosen.push({ ...entry.volume, snapshotId: entry.backup.id, timeMs: entry.backup.timeMs, release: entry.backup.release });
   }
   return ok(chosen);
 }
@@ -80,6 +83,8 @@ function counterparts(subject: BackupSubject, entries: readonly CatalogEntry[], 
   const same = sameName.filter(
     ({ volume }) => volume.target === subject.target && volume.containerPath === subject.containerPath,
   );
+  // The agent writes a host path as root, so it gets only what it had.
+  if (subject.containerPath?.startsWith("/")) return same;
   if (sameName.length > 0) return same.length > 0 ? same : sameName;
   return isOnly && new Set(entries.map(({ volume }) => shortName(volume))).size === 1 ? entries : [];
 }
@@ -104,6 +109,7 @@ function entryFor(
     .ofApp(subject.target)
     .toSorted((a, b) => (a.replica ?? 0) - (b.replica ?? 0) || (a.id < b.id ? -1 : 1))
     .flatMap(currentVolumesOf)
+    .concat(currentHostPaths(state).filter(({ target }) => target === subject.target))
     .filter(({ containerPath }) => containerPath === subject.containerPath);
   const taken = new Set(peers.flatMap(({ uuid, number }) => [uuid, number ?? uuid]));
   const free = [...latest.values()].filter(({ volume }) => !taken.has(volume.uuid) && !taken.has(volume.number ?? ""));
@@ -131,6 +137,9 @@ function noBackupText(
     return `There is no backup for the volume ${shortName(subject)} of ${subject.target}. The backups of ${source} ${detail}`;
   }
   if (id) return `There is no backup with the ID ${oneLine(id, 70)}`;
+  const damaged = visible.find(({ backup }) => isDamaged(state.backups, backup))?.backup.id.slice(0, 8);
+  if (damaged)
+    return `There is no intact backup of ${source}. To get single files from a damaged one, run \`mesolite volumes download\` with --backup ${damaged}`;
   const oldest = visible.findLast(({ backup }) => backup.cluster === state.frameworkId)?.backup;
   if (oldest && atMs !== undefined)
     return `There is no backup of ${source} at or before ${timestampOf(atMs)}. The oldest is from ${timestampOf(oldest.timeMs)}`;

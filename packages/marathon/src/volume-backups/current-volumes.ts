@@ -3,9 +3,11 @@ import { jobIdOfApp } from "@mesolite/api/job-id";
 import type { AgentInfo, Instance } from "../model/instance.ts";
 import { confirmedVolumes } from "../model/reservation.ts";
 import type { BackupSubject } from "../model/volume-backup.ts";
+import { mountsOfHostPath } from "../runspec/app/host-data.ts";
 import { namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { volumeNamesOfJob } from "../runspec/job/run-spec.ts";
+import { savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { usersOfVolume } from "../state/volume-users.ts";
 
@@ -14,13 +16,18 @@ export interface CurrentVolume extends BackupSubject {
   readonly agent: AgentInfo;
 }
 
-/** The volumes that belong to a definition. */
-export function* currentVolumes(state: MarathonState): Generator<CurrentVolume> {
+/** The volumes that belong to a definition. @param withUnused whether to add the named volumes that nothing mounts */
+export function* currentVolumes(state: MarathonState, withUnused = false): Generator<CurrentVolume> {
   for (const instance of state.instances.withReservation()) yield* currentVolumesOf(instance);
   for (const { appId: target, agent, volumes } of state.volumes.named.values()) {
-    if (usersOfVolume(state, target).length === 0) continue;
+    if (!withUnused && usersOfVolume(state, target).length === 0) continue;
     for (const { uuid: id, originId = id } of confirmedVolumes(volumes)) yield { id, uuid: originId, target, agent };
   }
+  yield* currentHostPaths(state);
+}
+
+export function currentHostPaths(state: MarathonState): readonly CurrentVolume[] {
+  return savedHostPaths(state).map(({ id, appId, path, agent }) => ({ id, uuid: id, target: appId, containerPath: path, agent }));
 }
 
 export function currentVolumesOf({ appId: target, number, agent, reservation, goal }: Instance): readonly CurrentVolume[] {
@@ -35,6 +42,8 @@ export function backupSettingsOf(
   state: Pick<MarathonState, "root" | "jobs">,
   { target, containerPath }: Pick<BackupSubject, "target" | "containerPath">,
 ): VolumeBackupSettings | undefined {
+  if (containerPath?.startsWith("/"))
+    return mountsOfHostPath(state.root.apps.get(target) ?? {}, containerPath).find(({ backup }) => backup)?.backup;
   if (containerPath !== undefined) {
     const volume = localVolumesOf(state.root.apps.get(target) ?? {}).find((one) => one.containerPath === containerPath);
     return volume && (volume.persistent.backup ?? {});

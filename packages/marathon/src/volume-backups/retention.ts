@@ -4,6 +4,7 @@ import type { Sliced } from "../slices.ts";
 import type { CatalogEntry } from "../state/backup-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { backupSettingsOf, currentVolumes } from "./current-volumes.ts";
+import { isDamaged } from "./plan-backup.ts";
 
 type Policy = Readonly<Record<"last" | keyof typeof periods, number>>;
 
@@ -31,8 +32,8 @@ export function* expiredVolumeBackups(state: MarathonState, nowMs: number): Slic
   const series = new Map<string, [CatalogEntry, ...CatalogEntry[]]>();
   for (const backup of own) {
     for (const volume of backup.volumes) {
-      // A frequent schedule must not displace the backup that a user made before a migration.
-      const key = `${volume.uuid} ${backup.isScheduled}`;
+      // A frequent schedule must not displace the backup that a user made before a change, nor a damaged backup an intact one.
+      const key = `${volume.uuid} ${backup.isScheduled} ${backup.isBeforeMigration} ${isDamaged(backups, backup)}`;
       if (series.has(key)) series.get(key)?.push({ backup, volume });
       else series.set(key, [{ backup, volume }]);
     }

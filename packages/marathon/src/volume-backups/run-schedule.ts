@@ -44,7 +44,7 @@ export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: 
   updateTimings(state, volumes);
   if (!state.isSubscribed) backups.recoverySinceMs = undefined;
   if (!state.isSubscribed || event.problem !== undefined) return;
-  recoverVolumes(turn, volumes, start);
+  recoverVolumes(turn, start);
   if (!event.holdsSchedule) startDue(turn, volumes, start);
 }
 

@@ -4,15 +4,15 @@ import { constraintMismatches } from "../matching/match-offer.ts";
 import { networkMismatches } from "../matching/network-mismatches.ts";
 import { platformMismatches } from "../matching/platform-mismatches.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
-import type { AgentInfo } from "../model/instance.ts";
+import { type AgentInfo, type Instance, isUnreachable } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
-import { machineOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { machineOf, readsBackup, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { newerCopyOf, isMarkedOutdated } from "../state/newer-copies.ts";
-import { isAgentDown, keyOf, usersOf, liveUsersOf } from "./volume-sets.ts";
+import { isAgentAbsent, isAgentDown, keyOf, liveUsersOf, usersOf } from "./volume-sets.ts";
 
 export function homeOf({ sets }: VolumeOperationRecord): AgentInfo | undefined {
   return sets.find(({ current }) => current)?.current?.agent;
@@ -27,7 +27,7 @@ export function remainingOf(state: MarathonState, { sets }: VolumeOperationRecor
 export function destinationProblem(state: MarathonState, record: VolumeOperationRecord, agent: AgentInfo): string | undefined {
   if (state.evacuations.has(agent.agentId)) return `${machineOf(agent)} is being drained`;
   if (isAgentDown(state, agent.agentId)) return `${machineOf(agent)} is not reachable`;
-  if (agent.agentId === homeOf(record)?.agentId) return undefined;
+  if (agent.agentId === homeOf(record)?.agentId || readsBackup(record)) return undefined;
   for (const { id, spec } of usersOf(state, record.sets)) {
     const [mismatch] = [
       ...constraintMismatches(spec, agent, remainingOf(state, record, spec), state.homeRegion),
@@ -53,9 +53,28 @@ export function hostDataProblem(state: MarathonState, record: VolumeOperationRec
   return undefined;
 }
 
+/** Returns the machine of the replaced data if its users may be running there, and cannot be stopped. */
+export function unreachableHome(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  const home = homeOf(record);
+  if (!home || (record.kind !== "restore" && record.kind !== "import")) return undefined;
+  const isCutOff = (instance: Instance): boolean => isUnreachable(instance) || isAgentAbsent(state, home.agentId);
+  const mayRun =
+    liveUsersOf(state, record.sets).some(isCutOff) || (record.stops.length > 0 && isAgentAbsent(state, home.agentId));
+  return mayRun ? machineOf(home) : undefined;
+}
+
+export function partitionText(machine: string): string {
+  return `${machine} is not reachable. Make sure that it is powered off: if it is only cut off, its tasks keep running, and both copies accept writes`;
+}
+
+export function partitionProblem(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  const machine = record.request.machineIsOff === false ? unreachableHome(state, record) : undefined;
+  return machine && `${partitionText(machine)}. Then repeat the ${record.kind}, and confirm that`;
+}
+
 /** An operation would make outdated data the latest copy or backup. A restore from a source that the user has named settles the doubt. */
 export function newerCopyProblem(state: MarathonState, { kind, request, sets }: VolumeOperationRecord): string | undefined {
-  for (const set of kind === "export" || request.from !== undefined ? [] : sets) {
+  for (const set of kind === "export" || readsBackup(request) || request.from !== undefined ? [] : sets) {
     const newer = newerCopyOf(state, set.owner, set.current?.volumes);
     if (
       !newer &&

@@ -1,10 +1,11 @@
 import { recordHistory } from "../history/record-history.ts";
 import { minPollIntervalMs, recordDeletion, requestCleanup } from "../instances/volume-records.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
-import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { isIrreversible, isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
+import { recordVerification } from "../volume-backups/record-verification.ts";
 import { pollWithin } from "../volumes/track-named.ts";
 import { enterStep } from "./put-operation.ts";
 
@@ -14,7 +15,7 @@ const maxFinished = 250;
 /** @returns false if it is too late, because the operation has ended or has switched to the new volumes */
 export function cancelVolumeOperation(turn: Turn, { id }: Pick<VolumeOperationRecord, "id">): boolean {
   const record = turn.state.volumeOperations.active.get(id);
-  if (!record || record.step === "starting") return false;
+  if (!record || isIrreversible(record)) return false;
   endOperation(turn, record, "cancelled");
   return true;
 }
@@ -28,6 +29,7 @@ export function endOperation(
 ): void {
   const { active, finished } = turn.state.volumeOperations;
   const { id, kind, target, principal, sets } = record;
+  if (kind === "verify" && step !== "cancelled") recordVerification(turn, record, step === "done");
   discardCopies(turn, record);
   stopRequestingOffers(turn, record);
   const outcome = `${step === "done" ? "is done" : step === "failed" ? "failed" : "was cancelled"}${message ? `: ${message}` : ""}`;
@@ -77,9 +79,9 @@ export function stopRequestingOffers({ state }: Turn, record: VolumeOperationRec
 }
 
 /** The users are down, so neither a launch backoff nor the minimum interval between REVIVE calls may delay them. */
-export function resumeUsers(turn: Turn, { stops, sets }: VolumeOperationRecord): void {
+export function resumeUsers(turn: Turn, { stops, sets, migrations = [], dependants = [] }: VolumeOperationRecord): void {
   const { root, revive } = turn.state;
-  for (const appId of stops) if (root.apps.has(appId)) resetDelay(turn, appId);
+  for (const appId of [...stops, ...migrations, ...dependants]) if (root.apps.has(appId)) resetDelay(turn, appId);
   for (const { role } of sets) wantRevive(turn, role);
   revive.lastAtMs = -Infinity;
 }

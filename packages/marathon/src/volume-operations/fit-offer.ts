@@ -43,7 +43,7 @@ export function fitOffer(
   const pool = new OfferPool(offer);
   const disks = new Map(record.sets.map((set) => [set, [] as Resource[]]));
   for (const [set, taken] of disks) {
-    for (const part of set.parts) {
+    for (const part of set.hostPath ? [] : set.parts) {
       const disk = takeDisk(state, pool, set, part);
       if (!disk.ok) return err([disk.error]);
       taken.push(disk.value);
@@ -75,7 +75,9 @@ function startersOf(
   spec: App,
 ): readonly { readonly set?: VolumeSet; readonly instance: Instance | undefined }[] {
   if (isResident(spec)) {
-    const own = sets.flatMap((set) => (!set.isNamed && set.owner === spec.id ? { set, instance: instanceOf(state, set) } : []));
+    const own = sets.flatMap((set) =>
+      !set.isNamed && !set.hostPath && set.owner === spec.id ? { set, instance: instanceOf(state, set) } : [],
+    );
     return own.filter(({ instance }) => spec.instances > 0 && (instance?.goal ?? "Running") === "Running");
   }
   // Instances that do not fit on the old agent either must not prevent the move.

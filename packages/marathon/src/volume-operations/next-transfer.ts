@@ -1,31 +1,103 @@
-import type { BackupHook, CopyTransfer, Transfer } from "@mesolite/base";
+import { type CopyTransfer, isStoredImage, propertiesOf, type PullTransfer, type SavedData, type Transfer } from "@mesolite/base";
 import { must } from "@mesolite/base";
-import type { Instance } from "../model/instance.ts";
-import { isReplacing, type TransferOrder, type VolumeOperationRecord } from "../model/volume-operation.ts";
-import type { App } from "../runspec/app/app.ts";
+import {
+  isReplacing,
+  readsBackup,
+  type TransferOrder,
+  type VolumeOperationRecord,
+  type VolumeSet,
+} from "../model/volume-operation.ts";
+import { registrySecretOf } from "../permissions/registry-logins.ts";
+import type { App, DockerImage } from "../runspec/app/app.ts";
+import { normalisePath } from "../runspec/app/host-data.ts";
+import { secretName } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { planBackup } from "../volume-backups/plan-backup.ts";
+import { hooksOf } from "./backup-hooks.ts";
+import { homeOf } from "./check-destination.ts";
+import { pathInVolume } from "./plan-backup-read.ts";
 import { limitOf } from "./plan-sources.ts";
-import { declarationsOf, liveUsersOf, locationOf, subjectOf } from "./volume-sets.ts";
+import { declarationsOf, isAgentDown, liveUsersOf, locationOf, subjectOf } from "./volume-sets.ts";
 
-const defaultHookTimeoutSeconds = 600;
 const defaultMaxPauseSeconds = 60;
 
 /** Returns the agent that runs the transfers of an operation. */
-export function workerOf({ sets: [first] }: VolumeOperationRecord): string {
+export function workerOf(record: VolumeOperationRecord): string {
+  const [first] = record.sets;
+  if (record.marksOldCopies) return homeOf(record)?.agentId ?? "";
+  if (readsBackup(record)) return record.to?.agentId ?? "";
   return (first?.next ?? first?.current)?.agent.agentId ?? "";
 }
 
-/** Returns the next transfer of the step `copying` or `finishing`, or undefined if the step has completed all of them. */
+/** Returns the next transfer of the current step, or undefined if the step has completed all of them. */
 export function nextTransfer(state: MarathonState, record: VolumeOperationRecord): TransferOrder["transfer"] | undefined {
-  if (isReplacing(record)) return fillsOf(state, record)[record.passes];
-  return record.passes === 0 ? readOf(state, record) : undefined;
+  const { step, sets, passes } = record;
+  if (isReplacing(record) && step !== "starting") return pullOf(state, record) ?? fillsOf(state, record)[passes];
+  if (passes > 0) return undefined;
+  if (step !== "starting") return readsBackup(record) ? backupReadOf(state, record) : readOf(state, record);
+  const old = sets.flatMap((set) => set.current?.volumes.map((volume) => locationOf(set, volume).persistenceId) ?? []);
+  return { kind: "outdate", persistenceIds: old };
 }
 
-/** Only a copy of a volume that is in use needs a second pass while the users are stopped. */
-function fillsOf(state: MarathonState, { sets, step, copiedFrom }: VolumeOperationRecord): readonly Transfer[] {
+/** Returns an image that the new agent must have before a running app stops. */
+function pullOf(state: MarathonState, record: VolumeOperationRecord): PullTransfer | undefined {
+  const { step, kind, sets, passes, pulledImages } = record;
+  if (step !== "copying" || (kind === "import" && passes === 0)) return undefined;
+  for (const { appId, id, task, agent, condition } of liveUsersOf(state, sets)) {
+    const app = state.root.apps.get(appId);
+    if (!app || !agent || condition !== "Running" || agent.agentId === workerOf(record) || isAgentDown(state, agent.agentId))
+      continue;
+    const image = imagesOf(app).find((one) => !pulledImages?.includes(one.image));
+    if (!image) continue;
+    const { pullConfig, forcePullImage } = image;
+    return {
+      kind: "pull",
+      image: image.image,
+      forcePullImage,
+      imageIds: propertiesOf(app).imageId?.match(/sha256:[0-9a-f]{64}/g) ?? undefined,
+      owner: { frameworkId: state.frameworkId ?? "", executorId: task?.id ?? id, roles: [app.role] },
+      secret: pullConfig ? secretName(app.secrets, pullConfig.secret) : registrySecretOf(state, appId, image.image),
+    };
+  }
+  return undefined;
+}
+
+/** Leaves out the images whose registry login may be in a fetched file, which only a launch has. */
+function imagesOf({ pod, container, fetch }: App): readonly Pick<DockerImage, "image" | "forcePullImage" | "pullConfig">[] {
+  const all = pod?.containers.map(({ image, artifacts }) => ({
+    docker: image && { image: image.id, forcePullImage: image.forcePull ?? false, pullConfig: image.pullConfig },
+    fetch: artifacts,
+  })) ?? [{ docker: container?.docker, fetch }];
+  return all.flatMap((one) =>
+    one.docker && (one.fetch.length === 0 || one.docker.pullConfig || isStoredImage(one.docker.image)) ? one.docker : [],
+  );
+}
+
+function backupReadOf(state: MarathonState, { sets, request: { path } }: VolumeOperationRecord): Transfer {
+  const volumes = sets.flatMap(savedDataOf);
+  if (path === undefined) return { kind: "verify", volumes };
+  const set = must(sets[0], "the volume of a download");
+  const relative = pathInVolume(state, set, set.parts[0]!, path) ?? normalisePath(`/${path}`).slice(1);
+  return { kind: "download", ...must(volumes[0], "the backup of a download"), path: relative };
+}
+
+function savedDataOf({ parts }: VolumeSet): readonly SavedData[] {
+  return parts.flatMap(({ source }) => (source?.kind === "restore" ? { snapshotId: source.snapshotId, name: source.name } : []));
+}
+
+/** Only a host path, or a copy of a volume that is in use, needs a second pass while the users are stopped. */
+function fillsOf(state: MarathonState, { id: key, sets, step, copiedFrom }: VolumeOperationRecord): readonly Transfer[] {
+  const hostPaths = sets.flatMap((set) =>
+    (set.hostPath ? savedDataOf(set) : []).map((data): Transfer => ({
+      kind: "hostRestore",
+      ...data,
+      path: set.parts[0]!.containerPath,
+      key,
+      isFinal: step !== "copying",
+    })),
+  );
   const fills = sets.flatMap((set) =>
-    set.parts.map((part, i) => {
+    (set.hostPath ? [] : set.parts).map((part, i) => {
       const volume = must(set.next?.volumes[i], "new volume");
       return { ...part, to: locationOf(set, volume), maxBytes: limitOf(state, set, volume) * 2 ** 20 };
     }),
@@ -39,7 +111,7 @@ function fillsOf(state: MarathonState, { sets, step, copiedFrom }: VolumeOperati
       return { kind: "copy", sourceAgentId, volumes, isFinal };
     });
   };
-  if (step !== "copying") return copies(true, true);
+  if (step !== "copying") return [...copies(true, true), ...hostPaths];
   const imports = fills.flatMap(({ source, to, maxBytes }): Transfer[] =>
     source?.kind === "import" ? [{ kind: "import", to, maxBytes: maxBytes < Infinity ? Math.ceil(maxBytes) : undefined }] : [],
   );
@@ -47,39 +119,26 @@ function fillsOf(state: MarathonState, { sets, step, copiedFrom }: VolumeOperati
     source?.kind === "restore" ? { snapshotId: source.snapshotId, name: source.name, to } : [],
   );
   const restores: Transfer[] = volumes.length > 0 ? [{ kind: "restore", volumes }] : [];
-  return [...imports, ...restores, ...copies(false, true), ...copies(true, false)];
+  return [...imports, ...restores, ...hostPaths, ...copies(false, true), ...copies(true, false)];
 }
 
-function readOf(state: MarathonState, { kind, sets, isScheduled = false }: VolumeOperationRecord): Transfer {
-  const members = sets.flatMap((set) => set.parts.map((part) => ({ set, part, from: locationOf(set, part) })));
-  const hooks = new Map<string, BackupHook>();
-  const pauses: number[] = [];
-  for (const { set, part } of members) {
-    for (const { spec, containerPath, backup = {} } of declarationsOf(state, set, part)) {
-      const { before, after, timeoutSeconds = defaultHookTimeoutSeconds, maxPauseSeconds } = backup;
-      if (maxPauseSeconds !== undefined) pauses.push(maxPauseSeconds);
-      if (before === undefined && after === undefined) continue;
-      const instance = liveUsersOf(state, [set]).find(({ appId, condition }) => appId === spec.id && condition === "Running");
-      const taskId = instance && taskMounting(spec, instance, containerPath);
-      if (taskId === undefined) continue;
-      const hook = { frameworkId: state.frameworkId ?? "", taskId, before, after, timeoutMs: timeoutSeconds * 1000 };
-      hooks.set(JSON.stringify([taskId, before, after]), hook);
-    }
-  }
+function readOf(state: MarathonState, { kind, sets, isScheduled = false, beforeMigration }: VolumeOperationRecord): Transfer {
+  const members = sets.flatMap((set) =>
+    set.parts.map((part) => {
+      const pauses = declarationsOf(state, set, part).flatMap(({ backup }) => backup?.maxPauseSeconds ?? []);
+      return { set, part, from: locationOf(set, part), pauses, isLive: pauses.includes(0) || undefined };
+    }),
+  );
+  const hooks = members.flatMap(({ set, part }) => hooksOf(state, set, part));
+  const paused = members.filter(({ isLive }) => !isLive);
+  const limits = paused.flatMap(({ pauses }) => pauses);
   const common = {
-    hooks: [...hooks.values()],
-    maxPauseMs: (pauses.length > 0 ? Math.min(...pauses) : defaultMaxPauseSeconds) * 1000,
+    hooks: [...new Map(hooks.map((hook) => [JSON.stringify([hook.taskId, hook.before, hook.after]), hook])).values()],
+    maxPauseMs: paused.length === 0 ? 0 : (limits.length > 0 ? Math.min(...limits) : defaultMaxPauseSeconds) * 1000,
   };
   if (kind === "export") return { kind, from: must(members[0], "exported volume").from, ...common };
   const subjects = members.map(({ set, part }) => subjectOf(state, set, part));
-  const { names, tags, parentSnapshotId } = planBackup(state, subjects, isScheduled);
-  const volumes = members.map(({ from }, i) => ({ from, name: must(names[i], "name in the backup") }));
+  const { names, tags, parentSnapshotId } = planBackup(state, subjects, isScheduled, beforeMigration !== undefined || undefined);
+  const volumes = members.map(({ from, isLive }, i) => ({ from, isLive, name: must(names[i], "name in the backup") }));
   return { kind: "backup", volumes, tags, parentSnapshotId, ...common };
-}
-
-/** In a pod, the commands run in the first running container that mounts the volume. */
-function taskMounting({ pod }: App, { task }: Instance, volume: string): string | undefined {
-  if (!pod) return task?.id;
-  const names = pod.containers.flatMap(({ name, volumeMounts }) => (volumeMounts.some((one) => one.name === volume) ? name : []));
-  return task?.containers?.find(({ name, condition }) => condition === "Running" && names.includes(name))?.task.id;
 }

@@ -1,16 +1,20 @@
 import type { VolumeOperationRequest } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
-import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import type { AgentInfo } from "../model/instance.ts";
+import { isReplacing, machineOf, readsBackup, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { type Caller, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
+import { staysWithHostData } from "../runspec/app/host-data.ts";
 import { absoluteId, checkAppId, segmentsOf } from "../runspec/path-id.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
+import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { connectedVolumes } from "../state/volume-users.ts";
 import type { ReadContext } from "../turn.ts";
 import { repositoryProblem } from "../volume-backups/plan-backup.ts";
-import { destinationProblem, hostDataProblem, newerCopyProblem } from "./check-destination.ts";
+import { destinationProblem, hostDataProblem, newerCopyProblem, partitionProblem } from "./check-destination.ts";
+import { planMigrations } from "./dependent-migrations.ts";
+import { planBackupRead, selectByPath } from "./plan-backup-read.ts";
 import {
   conflict,
   isUnsaved,
@@ -22,9 +26,18 @@ import {
   volumeText,
 } from "./plan-sources.ts";
 import { type Selection, selectVolumes, type Target } from "./select-volumes.ts";
-import { companionsOf, connectedNames, isAgentDown, isBeingCreated, keyOf, plannedNamedSet, usersOf } from "./volume-sets.ts";
+import {
+  companionsOf,
+  connectedNames,
+  hostCompanionsOf,
+  isAgentAbsent,
+  isBeingCreated,
+  keyOf,
+  plannedNamedSet,
+  usersOf,
+} from "./volume-sets.ts";
 
-export interface OperationOptions {
+export interface OperationOptions extends Pick<VolumeOperationRecord, "beforeMigration" | "isReturn"> {
   /** Without a caller, Marathon itself is the requester, and needs no permission. */
   readonly caller?: Caller | undefined;
   readonly isScheduled?: boolean | undefined;
@@ -44,7 +57,7 @@ type Plan = Pick<VolumeOperationRecord, "sets" | "backup" | "to">;
 export function planVolumeOperations(
   { state, nowMs }: ReadContext,
   request: VolumeOperationRequest,
-  { caller, isScheduled, waitsForCapacity, replaces }: OperationOptions = {},
+  { caller, replaces, ...options }: OperationOptions = {},
 ): Result<readonly VolumeOperationRecord[], Refusal> {
   const { kind } = request;
   const problem = requestProblem(request);
@@ -63,11 +76,7 @@ export function planVolumeOperations(
   const records: VolumeOperationRecord[] = [];
   for (const group of groups.value) {
     if (replaces && !group.some(({ set }) => replaces.sets.map(keyOf).includes(keyOf(set)))) continue;
-    const others = companionsOf(
-      state,
-      group.map(({ set }) => set),
-    );
-    const all = [...group, ...others.map((set) => ({ set, parts: [] }))];
+    const all = withCompanions(context, group);
     const home = all.find(({ set }) => set.current)?.set.current?.agent;
     if (kind === "move" && to && to.agentId === home?.agentId) continue;
     const fixed = all.find(({ set }) => !set.isNamed && state.root.apps.get(set.owner)?.onEveryAgent);
@@ -76,7 +85,11 @@ export function planVolumeOperations(
         kind: "unprocessable",
         message: `${fixed.set.owner} runs on every agent, so each of its volumes stays where it is`,
       });
-    const plan = isReplacing(request) ? planReplacing(context, all, home, to) : planReading(context, all);
+    const plan = isReplacing(request)
+      ? planReplacing(context, all, home, to)
+      : readsBackup(request)
+        ? planBackupRead(context, all, to)
+        : planReading(context, all);
     if (!plan.ok) return plan;
     const { sets } = plan.value;
     const users = isReplacing(request) ? usersOf(state, sets) : [];
@@ -93,8 +106,8 @@ export function planVolumeOperations(
       stops: users.map(({ id }) => id),
       from: home && machineOf(home),
       step: "planned",
-      isScheduled,
-      waitsForCapacity,
+      ...options,
+      ...planMigrations(state, { kind, request, sets }),
       principal: caller?.principal,
       sequence: batch + records.length,
       batch,
@@ -105,6 +118,7 @@ export function planVolumeOperations(
     };
     const obstacle =
       busyText(state, record) ??
+      partitionProblem(state, record) ??
       newerCopyProblem(state, record) ??
       hostDataProblem(state, record) ??
       (to && destinationProblem(state, record, to));
@@ -114,13 +128,28 @@ export function planVolumeOperations(
   return records.length > 0 ? ok(records) : conflict(`The volumes of ${target.value.name} are already on ${request.to}`);
 }
 
+/** Host paths come last, because the first set determines the role of a reservation. */
+function withCompanions({ state, request: { kind } }: SourceContext, group: readonly Selection[]): readonly Selection[] {
+  const sets = group.map(({ set }) => set);
+  const others = companionsOf(state, sets);
+  const beside = kind === "backup" || kind === "restore" ? hostCompanionsOf(state, [...sets, ...others]) : [];
+  const all = [...group, ...[...others, ...beside].map((set) => ({ set, parts: [] }))];
+  return all.toSorted((a, b) => Number(!!a.set.hostPath) - Number(!!b.set.hostPath));
+}
+
 function requestProblem(request: VolumeOperationRequest): string | undefined {
-  const { kind, to, at, backup } = request;
-  const tooLong = (["target", "to", "from", "at", "backup"] as const).find((name) => (request[name]?.length ?? 0) > 1_024);
+  const { kind, to, at, backup, path } = request;
+  const tooLong = (["target", "to", "from", "at", "backup", "path"] as const).find(
+    (name) => (request[name]?.length ?? 0) > 1_024,
+  );
   if (tooLong) return `'${tooLong}' must not exceed 1024 characters`;
-  if (to !== undefined && !isReplacing(request)) return "'to' applies only to a move, a restore or an import";
+  if (to !== undefined && !isReplacing(request) && !readsBackup(request))
+    return "'to' applies only to a move, a restore, an import, a verification or a download";
   const misplaced = (["from", "at", "backup"] as const).find((name) => request[name] !== undefined);
-  if (misplaced && kind !== "restore") return `'${misplaced}' applies only to a restore`;
+  if (misplaced && kind !== "restore" && (misplaced === "from" || !readsBackup(request)))
+    return `'${misplaced}' applies only to a restore`;
+  if ((kind === "download") !== (path !== undefined)) return "A download needs 'path', and no other operation accepts it";
+  if (path?.split("/").includes("..") || path?.includes("\0")) return "'path' must not contain '..' or a null character";
   if (at !== undefined && backup !== undefined) return "Set either 'at' or 'backup', but not both";
   return at !== undefined && msOfTimestamp(at) === undefined
     ? `'${at}' is not a valid time, such as 2026-01-31T08:00:00Z`
@@ -146,24 +175,31 @@ function topGroupOf(id: string): string {
 
 /** Splits the selected volumes into the groups that must stay together. */
 function groupsOf(
-  { state, request: { kind }, original }: SourceContext,
+  { state, request: { kind, from, path }, original }: SourceContext,
   { name, selections }: Target,
   denial: (id: string) => Refusal | undefined,
 ): Result<readonly (readonly Selection[])[], Refusal> {
   const refusal = selections.map(({ set }) => denial(set.owner)).find(Boolean);
   if (refusal) return err(refusal);
-  const usable = selections.filter(
-    ({ set, parts }) => parts.length > 0 && (set.current || kind === "restore" || kind === "import"),
-  );
+  const acceptsHostPaths = kind !== "move" && kind !== "import" && from === undefined;
+  if (!acceptsHostPaths && selections.every(({ set }) => set.hostPath))
+    return conflict("A host path cannot move, and is restored only from its own backups");
+  const usable = (path === undefined ? selections : selectByPath(state, selections, path))
+    .filter(({ set }) => acceptsHostPaths || !set.hostPath)
+    .filter(({ set, parts }) => parts.length > 0 && (set.current || !["move", "backup", "export"].includes(kind)));
   if (!usable[0]) return conflict(`The volumes of ${name} have not been created yet`);
   const parts = usable.flatMap((selection) => selection.parts);
   if ((kind === "export" || kind === "import") && parts.length > 1)
     return conflict(
       `${name} has ${parts.length} volumes, and a tar file holds one. Name one by its ID, which \`mesolite volumes\` shows`,
     );
+  if (kind === "download" && parts.length > 1)
+    return conflict(`${name} has ${parts.length} volumes. Give the absolute path in the container, or name a volume by its ID`);
   const groups = new Map<string, Selection[]>();
+  const sharedHosts = usable.flatMap(({ set }) => (set.hostPath ? set.current?.agent.host : []));
   for (const selection of usable) {
-    const key = connectedVolumes(state, connectedNames(state, selection.set)).names.toSorted()[0] ?? keyOf(selection.set);
+    const host = sharedHosts.find((one) => one === selection.set.current?.agent.host);
+    const key = connectedVolumes(state, connectedNames(state, selection.set)).names.toSorted()[0] ?? host ?? keyOf(selection.set);
     if (!groups.get(key)?.push(selection)) groups.set(key, [selection]);
   }
   if (original && usable.filter(({ set }) => !set.isNamed).length > 1)
@@ -194,20 +230,19 @@ function planReplacing(
   const { state, request, original } = context;
   const isAbsent = home !== undefined && isAgentAbsent(state, home.agentId);
   const canStay = request.kind !== "move" && !isAbsent && !state.evacuations.has(home?.agentId ?? "");
-  const isUnused =
-    usersOf(
-      state,
-      all.map(({ set }) => set),
-    ).length === 0;
-  const to = requested ?? (canStay ? (home ?? (isUnused ? original?.set.current?.agent : undefined)) : undefined);
+  const users = usersOf(
+    state,
+    all.map(({ set }) => set),
+  );
+  // The machine that has taken over the name is the only one that may have the users' host paths.
+  const hasHostData = isAbsent && users.some(({ spec }) => staysWithHostData(spec));
+  const successor = hasHostData
+    ? agentsOnHost(state.agents, home.host).find(({ agentId }) => !isAgentAbsent(state, agentId))
+    : undefined;
+  const to = requested ?? (canStay ? (home ?? (users.length === 0 ? original?.set.current?.agent : undefined)) : successor);
   const replaced = to && to.agentId === home?.agentId ? all.filter(({ parts }) => parts.length > 0) : all;
   const plan = planSources(context, replaced, isAbsent);
   return plan.ok ? ok({ ...plan.value, to }) : plan;
-}
-
-function isAgentAbsent(state: MarathonState, agentId: string): boolean {
-  if (isAgentDown(state, agentId)) return true;
-  return !state.agents.byId.has(agentId) && !state.instances.onAgent(agentId).some(hasLiveTask);
 }
 
 /** A backup includes the connected volumes, so that they can be restored to the same moment. */

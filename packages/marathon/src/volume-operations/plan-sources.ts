@@ -52,6 +52,7 @@ export function membersOf(selections: readonly Selection[]): readonly Member[] {
 }
 
 export function volumeText({ set, part }: Pick<Member, "set" | "part">): string {
+  if (set.hostPath) return `the host path ${part.containerPath} of ${set.owner}`;
   return set.isNamed ? `volume ${set.owner}` : `volume '${part.containerPath}' of ${set.owner}`;
 }
 
@@ -72,7 +73,7 @@ export function originalOf(state: MarathonState, request: VolumeOperationRequest
   if (request.from === undefined || request.at !== undefined || request.backup !== undefined) return undefined;
   const found = selectVolumes(state, request.from, canRead);
   const selection = found.ok && found.value.isVolumeId ? found.value.selections[0] : undefined;
-  if (!selection?.parts[0]) return undefined;
+  if (!selection?.parts[0] || selection.set.hostPath) return undefined;
   const { set } = selection;
   if (isMarkedOutdated(state, set.current?.volumes)) return selection;
   const isUsed = set.isNamed ? liveUsersOf(state, [set]).length > 0 : instanceOf(state, set)?.goal === "Running";
@@ -122,7 +123,9 @@ export function planSources(
           choice,
           context.canRead,
         );
-      const saved = group.filter((member) => !isUnsaved(state, member) || choose([member]).ok);
+      // An app waits for a lost host path that has no backup, so its volumes can be restored first.
+      const isOptional = (member: Member): boolean => isUnsaved(state, member) || (!!member.set.hostPath && group === lost);
+      const saved = group.filter((member) => !isOptional(member) || choose([member]).ok);
       const wanted = saved.length === 0 && group === named ? named : saved;
       if (wanted.length === 0) continue;
       const chosen = choose(wanted);
@@ -131,9 +134,9 @@ export function planSources(
         return err({ ...chosen.error, message: `${chosen.error.message}. ${remedy}` });
       }
       if (!chosen.ok) return chosen;
-      for (const [i, { snapshotId, name, timeMs, sizeMiB, usedMiB, writers }] of chosen.value.entries()) {
+      for (const [i, { snapshotId, name, timeMs, sizeMiB, usedMiB, writers, release }] of chosen.value.entries()) {
         data.set(wanted[i]!.part, { source: { kind: "restore", snapshotId, name }, sizeMiB, usedMiB, writers });
-        backup ??= { id: snapshotId, time: timestampOf(timeMs) };
+        backup ??= { id: snapshotId, time: timestampOf(timeMs), release };
       }
     }
   }
@@ -141,7 +144,8 @@ export function planSources(
   for (const member of members) {
     const { set, part } = member;
     const given = data.get(part);
-    if (!given && (!set.current || (request.kind !== "move" && isLost(member) && isUnsaved(state, member)))) continue;
+    if (!given && (!set.current || set.hostPath || (request.kind !== "move" && isLost(member) && isUnsaved(state, member))))
+      continue;
     const found = given ? ok(given) : copyOf(state, member);
     if (!found.ok) return found;
     const defined = definedMiB(state, member);

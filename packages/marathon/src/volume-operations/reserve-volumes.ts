@@ -11,6 +11,7 @@ import { agentOfOffer } from "../instances/provision.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
 import { type Match, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { AgentReservations } from "../messages.ts";
+import type { AgentInfo } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import { holderOf, type ReservedVolume, volumeOf, volumesExcept, copyTimeOf } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
@@ -42,6 +43,7 @@ const maxExamples = 3;
 
 export function advanceReserving(turn: Turn, record: VolumeOperationRecord): void {
   const { state, nowMs } = turn;
+  if (record.to && needsNoReservation(record)) return placeHostPaths(turn, record, record.to);
   const [copy] = partialCopiesOf(record);
   requestOffers(turn, record);
   if (!copy) {
@@ -64,6 +66,19 @@ export function advanceReserving(turn: Turn, record: VolumeOperationRecord): voi
     const sets = record.sets.map((set) => ({ ...set, next: undefined }));
     putOperation(turn, { ...record, sets, holdId: undefined, failures: record.failures + 1, sinceMs: nowMs });
   }
+}
+
+function needsNoReservation({ sets }: VolumeOperationRecord): boolean {
+  return sets.every(({ hostPath }) => hostPath);
+}
+
+function placeHostPaths(turn: Turn, record: VolumeOperationRecord, agent: AgentInfo): void {
+  stopRequestingOffers(turn, record);
+  enterStep(turn, { ...record, sets: record.sets.map((set) => placedOn(set, agent)) }, "copying");
+}
+
+function placedOn(set: VolumeSet, agent: AgentInfo): VolumeSet {
+  return { ...set, next: { ...must(set.current, "the host path"), agent } };
 }
 
 function requestOffers(turn: Turn, record: VolumeOperationRecord): void {
@@ -152,6 +167,7 @@ function freeMemory({ resources = [] }: Offer): number {
 }
 
 function reserve(turn: Turn, record: VolumeOperationRecord, offer: Offer, fit: Fit): void {
+  if (needsNoReservation(record)) return placeHostPaths(turn, record, agentOfOffer(offer));
   const { state, nowMs } = turn;
   const { owner: firstOwner, role: firstRole } = must(record.sets[0], "volumes of an operation");
   const isOwnRole = (offer.allocation_info?.role ?? state.config.mesosRole) === firstRole;
@@ -170,6 +186,7 @@ function reserve(turn: Turn, record: VolumeOperationRecord, offer: Offer, fit: F
   const holdId = fit.tasks.some(({ set }) => !set) ? instanceIdOf(firstOwner, state.random.uuid()) : undefined;
   if (holdId !== undefined) hold(undefined, holdId, []);
   const sets = record.sets.map((set): VolumeSet => {
+    if (set.hostPath) return placedOn(set, agentOfOffer(offer));
     const { owner: appId, role } = set;
     const instanceId = instanceIdOf(appId, state.random.uuid());
     const earlier = [set.current, ...state.volumes.retained.ofApp(appId)];

@@ -7,24 +7,34 @@ import { unreachable } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { TransferReportedEvent } from "../messages.ts";
-import { counts, hasLiveTask, type Instance, isHealthy, isUnreachable } from "../model/instance.ts";
+import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
-import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import {
+  destinationOf,
+  isIrreversible,
+  isReplacing,
+  machineOf,
+  readsBackup,
+  type VolumeOperationRecord,
+} from "../model/volume-operation.ts";
 import { isRunSpecId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { endedOf } from "../state/completions.ts";
 import { isKillRequested } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { recordBackup } from "../volume-backups/plan-backup.ts";
-import { destinationProblem, newerCopyProblem } from "./check-destination.ts";
-import { endOperation } from "./end-operation.ts";
+import { awaitUsers, healthyUsers } from "./await-users.ts";
+import { hookProblem } from "./backup-hooks.ts";
+import { destinationProblem, newerCopyProblem, partitionProblem } from "./check-destination.ts";
+import { planMigrations } from "./dependent-migrations.ts";
+import { endOperation, resumeUsers } from "./end-operation.ts";
 import { nextTransfer, workerOf } from "./next-transfer.ts";
+import { unsavedWarning } from "./operation-warnings.ts";
 import { enterStep, putMessage, putOperation } from "./put-operation.ts";
 import { advanceReserving } from "./reserve-volumes.ts";
 import { restartIfAgentLost } from "./start-operations.ts";
 import { switchVolumes } from "./switch-volumes.ts";
-import { companionsOf, instanceSet, isAgentDown, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
+import { companionsOf, instanceSet, isAgentAbsent, isAgentDown, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
 
 /** Only timeouts and retries wait for this timer. Everything else continues in the step of its event. */
 const checkIntervalMs = 1_000;
@@ -33,9 +43,6 @@ const maxTransfersPerAgent = 2;
 /** While the users run, the retries outlast the restart of a machine. While they are stopped, every retry is downtime. */
 const retryDelaysMs = [500, 2_000, 5_000, 15_000, 30_000, 60_000, 60_000];
 const finalRetryDelaysMs = [200, 1_000, 3_000];
-/** The users may have to pull an image, and a database may have to replay its log. */
-const startTimeoutMs = 600_000;
-const slowStartMs = 15_000;
 
 /** A transfer continues on its agent during a failover, and the request for it is idempotent. */
 function resumeTransfers({ state: { volumeOperations }, effects }: Turn): void {
@@ -58,8 +65,9 @@ export function advanceVolumeOperations(turn: Turn): void {
       // Replicas restart one after another, but an app that does not start must not keep a later request from repairing it.
       const isAwaited = (other: VolumeOperationRecord | undefined): boolean =>
         other !== undefined && (other.step !== "starting" || (record.kind === "move" && other.kind === "move"));
-      const awaited = record.sets.map(({ owner }) => earlier.get(owner)).find(isAwaited);
-      for (const { owner } of record.sets) earlier.set(owner, record);
+      const sets = readsBackup(record) ? [] : record.sets;
+      const awaited = sets.map(({ owner }) => earlier.get(owner)).find(isAwaited);
+      for (const { owner } of sets) earlier.set(owner, record);
       if (awaited && record.step === "waiting")
         putMessage(turn, record, `Waiting for an earlier ${awaited.kind} of ${awaited.target}`);
       else advance(turn, record);
@@ -86,7 +94,8 @@ function advance(turn: Turn, record: VolumeOperationRecord | undefined): void {
     case "finishing":
       return runTransfers(turn, record) ? finish(turn, record) : undefined;
     case "starting":
-      return awaitUsers(turn, record);
+      if (!record.marksOldCopies) return awaitUsers(turn, record);
+      return isAgentAbsent(turn.state, workerOf(record)) || runTransfers(turn, record) ? releaseUsers(turn, record) : undefined;
     case "planned":
     case "done":
     case "failed":
@@ -100,8 +109,12 @@ function advance(turn: Turn, record: VolumeOperationRecord | undefined): void {
 /** Returns an error message if the volumes are no longer as the operation found them. */
 function changeOf(state: MarathonState, record: VolumeOperationRecord): string | undefined {
   // Retries would delay the restore that is likely to follow.
-  if (!isReplacing(record) && isAgentDown(state, workerOf(record))) return `${record.from} is not reachable`;
-  for (const set of record.sets) {
+  if (!isReplacing(record) && isAgentDown(state, workerOf(record)))
+    return `${destinationOf(record) ?? record.from} is not reachable`;
+  for (const set of readsBackup(record) ? [] : record.sets) {
+    const problem = isReplacing(record) ? undefined : hookProblem(state, set);
+    if (problem !== undefined) return problem;
+    if (set.hostPath) continue;
     const now = (set.isNamed ? namedSet(state, set.owner) : instanceSet(state, keyOf(set)))?.current?.volumes ?? [];
     const planned = set.current?.volumes ?? [];
     if (volumesExcept(planned, now).length > 0) return `A volume of ${set.owner} was deleted meanwhile`;
@@ -118,12 +131,18 @@ function runTransfers(turn: Turn, record: VolumeOperationRecord): boolean {
   if (record.order || nowMs < (record.retryAtMs ?? 0)) return false;
   const agentId = workerOf(record);
   const similar = state.volumeOperations.find("agent", agentId).filter((other) => other.kind === kind);
-  if (step === "copying" && passes === 0 && kind !== "export" && kind !== "import" && similar.length >= maxTransfersPerAgent) {
+  if (
+    step === "copying" &&
+    passes === 0 &&
+    !["export", "import", "download"].includes(kind) &&
+    similar.length >= maxTransfersPerAgent
+  ) {
     putMessage(turn, record, "Waiting for other transfers on the same agent");
     return false;
   }
   const transfer = nextTransfer(state, record);
-  const message = record.retryAtMs === undefined ? undefined : record.message;
+  const activity = transfer?.kind === "pull" ? `Getting the image ${transfer.image}` : undefined;
+  const message = record.retryAtMs === undefined ? activity : record.message;
   if (transfer) putOperation(turn, { ...record, message, order: { id: state.random.uuid(), agentId, transfer } });
   return !transfer;
 }
@@ -140,8 +159,11 @@ export function onTransferReported(turn: Turn, { operationId, transferId, status
   const idle = { ...record, order: undefined, message: undefined };
   if (status.state === "failed") {
     const message = status.message ?? "The transfer failed";
-    const delayMs = (record.step === "finishing" ? finalRetryDelaysMs : retryDelaysMs)[record.failures];
-    if (!status.isRetryable || delayMs === undefined) return endOperation(turn, record, "failed", message);
+    const delayMs = (record.step === "copying" || transfer.kind === "hostRestore" ? retryDelaysMs : finalRetryDelaysMs)[
+      record.failures
+    ];
+    if (!status.isRetryable || delayMs === undefined)
+      return transfer.kind === "outdate" ? releaseUsers(turn, record) : endOperation(turn, record, "failed", message);
     putOperation(turn, {
       ...idle,
       failures: record.failures + 1,
@@ -150,11 +172,14 @@ export function onTransferReported(turn: Turn, { operationId, transferId, status
     });
     return setTimer(turn, `volume-operations/${operationId}`, nowMs + delayMs, { kind: "volumeOperationCheck" });
   }
+  if (transfer.kind === "pull")
+    return void putOperation(turn, { ...idle, pulledImages: [...(record.pulledImages ?? []), transfer.image] });
   if (transfer.kind !== "backup") return void putOperation(turn, { ...idle, passes: record.passes + 1 });
   const id = status.snapshotId;
   if (id === undefined) return endOperation(turn, record, "failed", "The agent did not report the ID of the backup");
   recordBackup(turn, { id, timeMs: nowMs, tags: transfer.tags });
-  endOperation(turn, { ...record, backup: { id, time: timestampOf(nowMs) } }, "done", status.message);
+  const warning = [status.message, unsavedWarning(state, record)].filter(Boolean).join(". ") || undefined;
+  endOperation(turn, { ...record, backup: { id, time: timestampOf(nowMs) } }, "done", warning);
 }
 
 function isLost({ missing }: MarathonState, instance: Instance): boolean {
@@ -164,7 +189,7 @@ function isLost({ missing }: MarathonState, instance: Instance): boolean {
 /** Returns an error message if the users could not start with the new volumes, because something has changed during the copy. */
 function switchProblem(state: MarathonState, record: VolumeOperationRecord): string | undefined {
   const agent = record.sets[0]!.next!.agent;
-  const problem = destinationProblem(state, record, agent);
+  const problem = destinationProblem(state, record, agent) ?? partitionProblem(state, record);
   if (problem !== undefined || record.kind !== "move") return problem;
   const left = companionsOf(state, record.sets).find(({ current }) => current?.agent.agentId !== agent.agentId);
   if (left) return `The volumes of ${left.owner} must now move too. Try again`;
@@ -183,12 +208,14 @@ function prepareStop(turn: Turn, record: VolumeOperationRecord): void {
   if (record.copiedFrom && usersOf(state, record.sets).every(({ id, isJob }) => isJob || awaitsItsStep(state, id)))
     return putMessage(turn, record, "Waiting for the earlier steps of the release");
   const mustFinish = ({ appId }: Instance): boolean => isRunSpecId(appId) || state.root.apps.get(appId)?.lifecycle === "once";
-  const run = instancesToStop(state, record).find((one) => mustFinish(one) && !isLost(state, one));
+  const related = planMigrations(state, record);
+  const migrating = (related.migrations ?? []).flatMap((id) => state.instances.ofApp(id)).filter(hasLiveTask);
+  const run = [...instancesToStop(state, record), ...migrating].find((one) => mustFinish(one) && !isLost(state, one));
   if (run && !record.holdsRuns) return void putOperation(turn, { ...record, holdsRuns: true });
   if (run)
     return putMessage(turn, record, `Waiting for the ${isRunSpecId(run.appId) ? "job run" : "migration"} ${run.appId} to finish`);
   const stops = record.copiedFrom ? record.stops : usersOf(state, record.sets).map(({ id }) => id);
-  enterStep(turn, { ...record, stops }, "stopping");
+  enterStep(turn, { ...record, ...related, stops, wereHealthy: healthyUsers(state, record) }, "stopping");
 }
 
 /** The first action for a new app launches nothing, so it does not count. */
@@ -208,34 +235,21 @@ function stopUsers(turn: Turn, record: VolumeOperationRecord): void {
   const { state } = turn;
   const live = instancesToStop(state, record);
   const reachable = live.filter((one) => !isLost(state, one));
-  if (reachable.length < live.length && nextTransfer(state, record))
+  if (reachable.length < live.length && nextTransfer(state, record)?.kind === "copy")
     return endOperation(turn, record, "failed", `${record.from} is not reachable, so the last changes cannot be copied`);
+  const dependants = (record.dependants ?? []).flatMap((id) => state.instances.ofApp(id));
+  reachable.push(...dependants.filter((one) => hasLiveTask(one) && !isLost(state, one)));
   for (const { id } of reachable) if (!isKillRequested(state.kills, id)) requestKill(turn, id);
   if (reachable.length === 0) enterStep(turn, record, "finishing");
 }
 
 function finish(turn: Turn, record: VolumeOperationRecord): void {
-  const problem = switchProblem(turn.state, record);
+  const problem = isIrreversible(record) ? undefined : switchProblem(turn.state, record);
   if (problem === undefined) switchVolumes(turn, record);
   else endOperation(turn, record, "failed", problem);
 }
 
-/** The data is safe by now. The operation ends when each app serves from it, so that the next replica can follow. */
-function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
-  if (record.copiedFrom) return endOperation(turn, record, "done"); // The release waits for its users itself.
-  const { root, instances } = turn.state;
-  const awaited = record.stops.find((appId) => {
-    const app = root.apps.get(appId);
-    if (!app || app.lifecycle === "once" || endedOf(turn.state, app) === app.instances) return false;
-    const isUp = (one: Instance): boolean => isHealthy(one, app.healthChecks.length > 0);
-    const own = record.sets.filter(({ owner, isNamed, current }) => owner === appId && !isNamed && current);
-    if (own.length === 0) return !instances.ofApp(appId).some((one) => counts(one) && isUp(one));
-    return own.flatMap(({ next }) => instances.get(next?.instanceId ?? "") ?? []).some((one) => counts(one) && !isUp(one));
-  });
-  if (awaited === undefined) return endOperation(turn, record, "done");
-  const advice = `\`mesolite explain ${awaited}\` shows why`;
-  const waitedMs = turn.nowMs - Math.max(record.sinceMs, turn.state.startedAtMs);
-  if (waitedMs >= startTimeoutMs)
-    endOperation(turn, record, "failed", `${awaited} has the new volumes, but has not become healthy in 10 minutes. ${advice}`);
-  else if (waitedMs >= slowStartMs) putMessage(turn, record, `${awaited} has the new volumes, but is not healthy yet. ${advice}`);
+/** If the old agent has not responded, it is told when it next reports its volumes. */
+function releaseUsers(turn: Turn, record: VolumeOperationRecord): void {
+  resumeUsers(turn, enterStep(turn, { ...record, marksOldCopies: undefined }, "starting"));
 }

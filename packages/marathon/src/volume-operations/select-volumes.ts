@@ -7,9 +7,10 @@ import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { jobPath, volumeNamesOfJob } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
+import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isOldCopy } from "../state/volume-state.ts";
-import { instanceSet, isDropped, namedSet, setsOfInstances } from "./volume-sets.ts";
+import { hostSet, hostSetsOf, instanceSet, isDropped, namedSet, setsOfInstances } from "./volume-sets.ts";
 
 /** Some volumes of a set. */
 export interface Selection {
@@ -26,6 +27,8 @@ export interface Target {
 
 /** A shorter text is more likely a mistyped name, such as `db`, than the beginning of an ID. */
 const minPrefixLength = 4;
+
+export const savingAdvice = "To save a host path, add `backup: {}` to its mount; in a Compose file, `x-mesolite: { backup: {} }`";
 
 /** Finds the volumes that a client's text names, including those that are defined but have never been created. */
 export function selectVolumes(state: MarathonState, text: string, canView: CanView): Result<Target, Refusal> {
@@ -46,10 +49,15 @@ export function selectVolumes(state: MarathonState, text: string, canView: CanVi
   if (selections.flatMap(({ parts }) => parts).length > 1)
     return err({ kind: "unprocessable", message: `Several volumes have an ID that begins with '${text}'. Use more of the ID` });
   if (selections[0]) return ok({ name: selections[0].set.owner, isVolumeId: true, selections });
+  const place = hostPathsOf(state, state.root.apps.values()).find((one) =>
+    one.usedBy.includes(id) ? canView(id) : text.length >= minPrefixLength && one.id.startsWith(text) && canView(one.appId),
+  );
   const message =
-    state.root.apps.has(id) && canView(id)
-      ? `${id} has no persistent or named volumes`
-      : `'${text}' is neither a volume nor an app, pod or job with volumes. List the volumes with \`mesolite volumes\``;
+    place && !place.backup
+      ? `${place.path} of ${place.appId} is not a persistent or named volume, and is not saved. ${savingAdvice}`
+      : state.root.apps.has(id) && canView(id)
+        ? `${id} has no persistent or named volumes`
+        : `'${text}' is neither a volume nor an app, pod or job with volumes. List the volumes with \`mesolite volumes\``;
   return err({ kind: "notFound", code: "volumeNotFound", message });
 }
 
@@ -66,7 +74,7 @@ function retainedSets(state: MarathonState, appId: string): readonly VolumeSet[]
 function setsOfApp(state: MarathonState, id: string): readonly VolumeSet[] {
   const app = state.root.apps.get(id);
   if (!app) return [];
-  const named = namedSets(state, volumeNamesOf(app));
+  const named = [...namedSets(state, volumeNamesOf(app)), ...hostSetsOf(state, [id])];
   if (!isResident(app)) return named;
   const parts = localVolumesOf(app).map(({ containerPath }) => ({ containerPath }));
   const own = [setsOfInstances(state, id), retainedSets(state, id)].find((sets) => sets.length > 0);
@@ -80,7 +88,8 @@ function byId(state: MarathonState, prefix: string): readonly Selection[] {
   for (const { id, reservation } of state.instances.withReservation()) if (reservation?.volumes.some(isMatch)) holders.add(id);
   for (const { instanceId, volumes } of state.volumes.retained.values()) if (volumes.some(isMatch)) holders.add(instanceId);
   const names = [...state.volumes.named.values()].flatMap(({ appId, volumes }) => (volumes.some(isMatch) ? appId : []));
-  return [...[...holders].flatMap((id) => instanceSet(state, id) ?? []), ...namedSets(state, names)]
+  const paths = savedHostPaths(state).flatMap((place) => (place.id.startsWith(prefix) ? hostSet(state, place) : []));
+  return [...[...holders].flatMap((id) => instanceSet(state, id) ?? []), ...namedSets(state, names), ...paths]
     .map((set) => ({ set, parts: set.parts.filter(isMatch) }))
     .filter(({ parts }) => parts.length > 0);
 }

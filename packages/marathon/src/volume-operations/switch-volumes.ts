@@ -2,7 +2,7 @@ import { must } from "@mesolite/base";
 import { isPersistentVolume } from "@mesolite/resources";
 import { recordHistory } from "../history/record-history.ts";
 import { putNamed } from "../instances/named-records.ts";
-import { releaseHost } from "../instances/pin-hosts.ts";
+import { confirmPath, movePin, releaseHost } from "../instances/pin-hosts.ts";
 import { decommission, putInstance } from "../instances/update-instance.ts";
 import { putRetained, requestCleanup, retain } from "../instances/volume-records.ts";
 import type { AgentReservations } from "../messages.ts";
@@ -14,7 +14,8 @@ import type { Turn } from "../turn.ts";
 import { instanceOfRetained } from "../volumes/reuse-retained.ts";
 import { pollWithin } from "../volumes/track-named.ts";
 import { ownReservations } from "../volumes/unowned-reservations.ts";
-import { homeOf } from "./check-destination.ts";
+import { homeOf, unreachableHome } from "./check-destination.ts";
+import { repeatMigrations } from "./dependent-migrations.ts";
 import { resumeUsers } from "./end-operation.ts";
 import { enterStep } from "./put-operation.ts";
 import { instanceOf, isDropped, keyOf, liveUsersOf } from "./volume-sets.ts";
@@ -24,11 +25,14 @@ import { replicaOf, restoreHostNames } from "./volume-writers.ts";
 export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
   const { state, nowMs } = turn;
   const { kind, sets, holdId, principal } = record;
-  const from = homeOf(record)?.host;
+  const [home, first] = [homeOf(record), must(sets[0]?.next, "new volumes")];
+  const from = home?.host;
+  const divergence = unreachableHome(state, record) === undefined ? undefined : "unknown";
+  repeatMigrations(turn, record);
   // These tasks are on a lost agent, and are killed if it returns.
   for (const instance of liveUsersOf(state, sets)) if (!instance.reservation) decommission(turn, instance);
   restoreHostNames(turn, sets);
-  for (const set of sets) {
+  for (const set of sets.filter(({ hostPath }) => !hostPath)) {
     const { current } = set;
     const next = { ...must(set.next, "new volumes"), sinceMs: nowMs };
     const copiedFrom = record.copiedFrom ?? state.volumes.named.get(set.owner)?.copiedFrom;
@@ -46,19 +50,32 @@ export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
       ...current,
       sinceMs: nowMs,
       reason: kind === "move" ? "moved" : "replaced",
+      divergence,
       incarnation: 0,
       stoppedAtMs: nowMs,
     });
     requestCleanup(turn, current);
   }
-  const first = must(sets[0]?.next, "new volumes");
   if (holdId !== undefined) requestCleanup(turn, { ...first, instanceId: holdId });
   for (const appId of record.stops) {
-    if (from !== undefined && from !== first.agent.host) releaseHost(turn, appId, from);
+    if (home && home.host !== first.agent.host) {
+      if (kind === "move" || record.copiedFrom || state.evacuations.get(home.agentId)?.leaveData)
+        releaseHost(turn, appId, home.host);
+      else movePin(turn, appId, home.host, first.agent.host);
+    }
     const facts = kind === "move" ? ({ code: "moved", host: from } as const) : ({ code: "restarted" } as const);
     recordHistory(turn, appId, { ...facts, principal, detail: switchText(record, machineOf(first.agent)) });
   }
-  resumeUsers(turn, enterStep(turn, record, "starting"));
+  for (const { hostPath, owner, parts } of sets)
+    if (hostPath) confirmPath(turn, owner, parts[0]!.containerPath, first.agent, true);
+  for (const appId of record.dependants?.filter((id) => !record.stops.includes(id)) ?? [])
+    recordHistory(turn, appId, {
+      code: "restarted",
+      principal,
+      detail: `its migrations run again after the ${kind} of ${record.target}`,
+    });
+  const marksOldCopies = home && !divergence && home.agentId !== first.agent.agentId;
+  resumeUsers(turn, enterStep(turn, { ...record, marksOldCopies }, "starting"));
   pollWithin(turn, 0);
 }
 

@@ -1,13 +1,18 @@
-/** One view of the volumes of instances, named volumes and retained volumes. */
+/** One view of the volumes of instances, named volumes, retained volumes and saved host paths. */
 import type { VolumeLocation } from "@mesolite/base";
 import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
 import { persistenceIdOf, volumesExcept } from "../model/reservation.ts";
 import type { BackupSubject } from "../model/volume-backup.ts";
 import type { VolumeCopy, VolumePart, VolumeSet } from "../model/volume-operation.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
+import { isWithin, mountsOfHostPath, normalisePath } from "../runspec/app/host-data.ts";
 import { namedMountsOf, sandboxPathOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import { parentId } from "../runspec/path-id.ts";
+import { appsWithin } from "../runspec/root.ts";
+import { type HostPath, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { specOf } from "../state/spec-of.ts";
 import { volumesOfInstance } from "../state/volume-state.ts";
 import { connectedVolumes, liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
 import { writersOf } from "./volume-writers.ts";
@@ -46,6 +51,39 @@ export function setsOfInstances(state: MarathonState, appId: string): readonly V
   return state.instances.ofApp(appId).flatMap(({ id, reservation }) => (reservation && instanceSet(state, id)) ?? []);
 }
 
+export function hostSet({ root, frameworkId = "" }: MarathonState, { id, appId, path, agent }: HostPath): VolumeSet {
+  const mountsIt = ({ hostPath = "" }: { readonly hostPath?: string | undefined }): boolean =>
+    isWithin(normalisePath(hostPath), path);
+  const users = appsWithin(root, parentId(appId))
+    .filter((app) => parentId(app.id) === parentId(appId) && app.container?.volumes.some(mountsIt))
+    .map((app) => app.id);
+  const [role, parts] = [root.apps.get(appId)?.role ?? "", [{ containerPath: path, uuid: id }]];
+  const current = { instanceId: id, appId, frameworkId, role, agent, volumes: parts, sinceMs: 0 };
+  return { owner: appId, isNamed: false, hostPath: { users }, role, current, parts };
+}
+
+/** Returns the saved host paths that one of the apps mounts. */
+export function hostSetsOf(state: MarathonState, appIds: readonly string[]): readonly VolumeSet[] {
+  return savedHostPaths(state)
+    .filter(({ appId }) => appIds.some((id) => parentId(id) === parentId(appId)))
+    .map((place) => hostSet(state, place))
+    .filter(({ hostPath }) => hostPath?.users.some((id) => appIds.includes(id)));
+}
+
+/** Returns the saved host paths of the sets' users on the same machine, and the volumes of the instances that use those. */
+export function hostCompanionsOf(state: MarathonState, sets: readonly VolumeSet[]): readonly VolumeSet[] {
+  const isBeside = ({ current }: VolumeSet): boolean => current?.agent.agentId === sets[0]?.current?.agent.agentId;
+  const paths = hostSetsOf(
+    state,
+    usersOf(state, sets).map(({ id }) => id),
+  ).filter(isBeside);
+  const own = usersOf(state, paths)
+    .flatMap(({ id }) => setsOfInstances(state, id))
+    .filter(isBeside);
+  const keys = new Set(sets.map(keyOf));
+  return [...paths, ...own, ...companionsOf(state, [...paths, ...own])].filter((set) => !keys.has(keyOf(set)));
+}
+
 export function keyOf({ isNamed, owner, current }: VolumeSet): string {
   return isNamed ? owner : (current?.instanceId ?? `new ${owner}`);
 }
@@ -76,15 +114,21 @@ export function instanceOf({ instances }: MarathonState, { isNamed, current }: V
 export function usersOf(state: MarathonState, sets: readonly VolumeSet[]): readonly VolumeUser[] {
   const users = sets.flatMap((set) => {
     if (set.isNamed) return usersOfVolume(state, set.owner);
-    const spec = !set.current || instanceOf(state, set) ? state.root.apps.get(set.owner) : undefined;
-    return spec ? [{ id: spec.id, isJob: false, spec }] : [];
+    const ids = set.hostPath?.users ?? (!set.current || instanceOf(state, set) ? [set.owner] : []);
+    return ids.flatMap((id) => state.root.apps.get(id) ?? []).map((spec) => ({ id: spec.id, isJob: false, spec }));
   });
   return [...new Map(users.map((user) => [user.id, user])).values()];
 }
 
 /** Returns the instances whose tasks may have one of the current volumes mounted. */
 export function liveUsersOf(state: MarathonState, sets: readonly VolumeSet[]): readonly Instance[] {
-  const all = sets.flatMap((set) => (set.isNamed ? liveUsersOfVolume(state, set.owner) : (instanceOf(state, set) ?? [])));
+  const all = sets.flatMap((set) => {
+    const { hostPath, current } = set;
+    if (!hostPath) return set.isNamed ? liveUsersOfVolume(state, set.owner) : (instanceOf(state, set) ?? []);
+    return state.instances
+      .onAgent(current?.agent.agentId ?? "")
+      .filter(({ appId }) => hostPath.users.includes(specOf(state, appId)?.runOf ?? appId));
+  });
   return [...new Set(all)].filter(hasLiveTask);
 }
 
@@ -92,9 +136,15 @@ export function liveUsersOf(state: MarathonState, sets: readonly VolumeSet[]): r
 interface Declaration extends Partial<PersistentVolume> {
   readonly spec: App;
   readonly containerPath: string;
+  readonly isWritable?: boolean;
+  readonly subPath?: string | undefined;
 }
 
 export function declarationsOf(state: MarathonState, set: VolumeSet, { containerPath }: VolumePart): readonly Declaration[] {
+  if (set.hostPath)
+    return usersOf(state, [set]).flatMap(({ spec }) =>
+      mountsOfHostPath(spec, containerPath).map((mount) => ({ ...mount, spec })),
+    );
   if (set.isNamed) {
     return usersOfVolume(state, set.owner).flatMap(({ spec }) =>
       namedMountsOf(spec).flatMap((mount) => (mount.name === set.owner ? { ...mount, spec } : [])),
@@ -116,7 +166,8 @@ export function isBeingCreated(state: MarathonState, set: VolumeSet): boolean {
   return instanceOf(state, set)?.reservation?.isConfirmed === false || isPending;
 }
 
-export function locationOf({ owner, role }: VolumeSet, { containerPath, uuid = "" }: VolumePart): VolumeLocation {
+export function locationOf({ owner, role, hostPath }: VolumeSet, { containerPath, uuid = "" }: VolumePart): VolumeLocation {
+  if (hostPath) return { role, persistenceId: containerPath, hostPath: containerPath };
   return { role, persistenceId: persistenceIdOf(owner, { containerPath, uuid }) };
 }
 
@@ -143,4 +194,9 @@ export function isAgentDown({ missing, instances, agents, volumes }: MarathonSta
   return (
     !agents.byId.has(agentId) && (volumes.reports.ofAgent(agentId) === "gone" || instances.onAgent(agentId).some(isUnreachable))
   );
+}
+
+export function isAgentAbsent(state: MarathonState, agentId: string): boolean {
+  if (isAgentDown(state, agentId)) return true;
+  return !state.agents.byId.has(agentId) && !state.instances.onAgent(agentId).some(hasLiveTask);
 }

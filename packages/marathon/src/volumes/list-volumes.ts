@@ -1,8 +1,10 @@
 import type { Volume } from "@mesolite/api";
 import { type Instance, isSuspended } from "../model/instance.ts";
 import { hasVolume, type ReservedVolume, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
+import { machineOf } from "../model/volume-operation.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
+import { hostPathsOf } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { operationOfVolume } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
@@ -46,7 +48,7 @@ export function namedVolume(state: VolumeView, record: NamedVolumeRecord): Volum
 }
 
 export function retainedVolumes(state: VolumeView, kept: RetainedVolumes): readonly Volume[] {
-  const retention = { retainedAt: timestampOf(kept.sinceMs), retainedBecause: kept.reason };
+  const retention = { retainedAt: timestampOf(kept.sinceMs), retainedBecause: kept.reason, divergence: kept.divergence };
   return kept.volumes.map((volume) => ({ ...infoOf(state, kept, volume, "retained"), ...retention }));
 }
 
@@ -75,4 +77,30 @@ function infoOf(state: VolumeView, owner: InstanceVolumes, volume: ReservedVolum
     machine: machine?.text?.value ?? machine?.scalar?.value.toString(),
     state: status !== "deleting" && isVolumeLost(volumes, agent.agentId, uuid) ? "missing" : status,
   };
+}
+
+/** Describes the host paths and external volumes in the same form. */
+export function otherPlaces(state: MarathonState): readonly Volume[] {
+  return hostPathsOf(state, state.root.apps.values()).map(({ id, appId, usedBy, path, agent, successor, isExternal, backup }) => {
+    const isUsed = usedBy.some((user) => state.root.apps.get(user)?.instances !== 0);
+    const machine = machineOf(successor ?? agent);
+    return {
+      id,
+      kind: isExternal ? "external" : "hostPath",
+      appId,
+      usedBy,
+      containerPath: path,
+      persistenceId: id,
+      instanceId: "",
+      isUnlimited: true,
+      ...backupStatusOf(state, appId, { uuid: id, containerPath: path }),
+      ...(!backup && { isUnsaved: true }),
+      operationId: operationOfVolume(state, id)?.id,
+      role: state.root.apps.get(appId)?.role ?? "",
+      agentId: agent.agentId,
+      host: agent.host,
+      machine: machine === agent.host ? undefined : machine,
+      state: successor ? "missing" : isUsed ? "in-use" : "suspended",
+    };
+  });
 }

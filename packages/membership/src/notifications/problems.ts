@@ -67,6 +67,7 @@ function problemOfWarning({ code, machine, part, text }: ClusterWarning): Proble
 
 const noticeRules: Readonly<Record<Notice["kind"], readonly [topic: string, title: (id: string, count: number) => string]>> = {
   dataLost: ["data", (id) => `A volume of ${id} is missing`],
+  dataDiverged: ["copy", (id) => `An old copy of the data of ${id} was written after its replacement`],
   crashing: ["app", (id) => `${id} is crashing`],
   failed: ["app", (id) => `${id} has failed, and is not restarted`],
   unhealthy: ["app", (id) => `${id} is unhealthy`],
@@ -91,6 +92,7 @@ export function noticeProblems(notices: NoticeList["notices"]): Problem[] {
     const places: Readonly<Record<string, readonly [string, string]>> = {
       job: ["/jobs/", "explain"],
       release: count > 0 ? ["/releases/", "versions"] : ["/apps/", "history"],
+      copy: ["/volumes?app=", "volumes"],
       backup: ["/volumes?app=", "volumes backup"],
     };
     const [page, command] = places[topic] ?? ["/apps/", "explain"];

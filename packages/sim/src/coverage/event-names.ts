@@ -212,6 +212,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   publishServices: true,
   usageMeasured: true,
   volumesMeasured: true,
+  hostPathsChecked: true,
   watchClosed: true,
   watcherExpired: true,
   watchOpened: true,

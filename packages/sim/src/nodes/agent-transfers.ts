@@ -59,6 +59,7 @@ export class AgentTransfers {
     const targets = volumes.flatMap((one) => ("to" in one ? uuidOf(one.to.persistenceId) : []));
     const sources = volumes.flatMap((one) => ("from" in one ? uuidOf(one.from.persistenceId) : []));
     if (!target || !source) return report(failure("an agent is not reachable"));
+    if (transfer.kind === "outdate") return report({ state: "done", doneBytes: 0 });
     const exist = (): boolean => targets.every((uuid) => has(target, uuid)) && sources.every((uuid) => has(source, uuid));
     if (!exist()) return report(failure("a volume does not exist"));
     const isFinal = transfer.kind !== "copy" || transfer.isFinal;

@@ -1,5 +1,6 @@
 import { InvariantError, type Random, unreachable } from "@mesolite/base";
 import {
+  hostPathQueries,
   type AgentReservations,
   defaultConfig,
   eventJson,
@@ -389,6 +390,9 @@ export class MarathonNode implements SchedulerClient {
       const agents = master && missingAgents(master);
       const text = agents ? JSON.stringify(agents) : reported;
       if (agents && text !== reported) this.process.deliver({ kind: "missingAgentsListed", agents });
+      // A simulated machine keeps its disk.
+      for (const [agentId, present] of this.marathon && this.process.isIdle ? hostPathQueries(this.marathon.state) : [])
+        this.process.deliver({ kind: "hostPathsChecked", agentId, present });
       this.#pollMissingAgents(text);
     };
     queue.after(1_000, () => this.#inProgram(poll));

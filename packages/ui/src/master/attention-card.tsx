@@ -135,6 +135,7 @@ function lineOf(item: Attention, nowMs: number): Line {
         jobFailed: "/jobs/$id",
         releaseFailed: notice.count > 0 ? "/releases/$id" : "/apps/$id",
         backupFailed: "/volumes",
+        dataDiverged: "/volumes",
       };
       const to = pages[notice.kind] ?? (notice.id === "/" ? "/settings" : "/apps/$id");
       return { ...noticeText(notice, nowMs), to, params: { id: notice.id }, webUi };
@@ -180,6 +181,8 @@ function noticeText({ kind, id, count, sinceMs, path = "" }: Notice, nowMs: numb
       };
     case "dataLost":
       return { word: messages.dataLost, tone: "bad", text: messages.lostVolume(id) };
+    case "dataDiverged":
+      return { word: messages.twoCopies, tone: "bad", text: messages.divergedCopy(id) };
     case "volumeFull":
       return { word: messages.lowSpace, tone: count < 100 ? "wait" : "bad", text: messages.fullVolume(id, count) };
     case "dataOutsideVolumes":

@@ -1,5 +1,6 @@
 import { readFile, stat, utimes } from "node:fs/promises";
-import type { BackupRepository, RestoreTransfer } from "@mesolite/base";
+import { join } from "node:path";
+import type { BackupRepository, RestoreTransfer, SavedData } from "@mesolite/base";
 import { type TransferContext, TransferError } from "../transfer-context.ts";
 import { withRestic } from "./run-restic.ts";
 
@@ -8,17 +9,38 @@ const untouched = new Date(12_345_000);
 
 /** Fills empty volumes from snapshots. @throws TransferError */
 export function restoreVolumes(transfer: RestoreTransfer, repository: BackupRepository, context: TransferContext): Promise<void> {
+  return restoreInto(
+    transfer.volumes.map((one) => ({ ...one, path: context.volume(one.to).path })),
+    repository,
+    context,
+  );
+}
+
+interface Destination extends SavedData {
+  /** An empty directory. */
+  readonly path: string;
+  /** Restores only this file or directory of the volume. */
+  readonly only?: string;
+}
+
+/** @param flags further options of restic @throws TransferError */
+export function restoreInto(
+  destinations: readonly Destination[],
+  repository: BackupRepository,
+  context: TransferContext,
+  flags: readonly string[] = [],
+): Promise<void> {
   return withRestic(repository, context, async (start) => {
     let help = "";
     await start({ args: ["restore", "--help"], volumes: [], onLine: (line) => (help += line) }).finished;
     let doneBytes = 0;
-    for (const { snapshotId, name, to } of transfer.volumes) {
-      const { path } = context.volume(to);
+    for (const { snapshotId, name, path, only = "" } of destinations) {
       await utimes(path, untouched, untouched);
       const options = [
+        ...flags,
         "--no-lock",
         "--target=/",
-        `--include=/volumes/${name.replace(/[\\*?[]/g, "\\$&")}`,
+        `--include=/volumes/${join(name, only).replace(/[\\*?[]/g, "\\$&")}`,
         ...(help.includes("--sparse") ? ["--sparse"] : []),
       ];
       const { pid, finished } = start({
@@ -32,7 +54,7 @@ export function restoreVolumes(transfer: RestoreTransfer, repository: BackupRepo
       const timer = setInterval(() => void readFile(`/proc/${pid}/io`, "latin1").then(report, () => {}), 500);
       await finished.finally(() => clearInterval(timer));
       if ((await stat(path)).mtimeMs === untouched.getTime())
-        throw new TransferError(`Backup ${snapshotId.slice(0, 8)} does not contain the volume ${name}`);
+        throw new TransferError(`Backup ${snapshotId.slice(0, 8)} does not contain ${only && `${only} in `}the volume ${name}`);
     }
   });
 }

@@ -20,6 +20,8 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
   const finish: VolumesResult["finish"] = (sizes, contents, files) => {
     const reports = volumes.map(({ volume, path }) => {
       const [disk, size] = [rootOf(volume), sizes.get(path)];
+      const content = contents.get(path);
+      const hasVerdict = content === "diverged" || content === "unchanged";
       return {
         id: volume.disk?.persistence?.id,
         sizeMiB: volume.scalar?.value,
@@ -27,7 +29,8 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
         disk,
         usedMiB: typeof size === "number" ? roundedMiB(size) : undefined,
         isMissing: size === "missing" || undefined,
-        content: contents.get(path),
+        content: hasVerdict ? "outdated" : content,
+        isDiverged: hasVerdict ? content === "diverged" : undefined,
         files: files?.get(path),
       };
     });

@@ -1,6 +1,6 @@
-/** The data that an app keeps on its machine outside Marathon's volumes. Marathon can neither copy nor back up this data. */
+/** The data that an app keeps on its machine outside Marathon's volumes. Marathon cannot move this data. */
 import { isComposeService, propertiesOf } from "@mesolite/base";
-import type { App } from "./app.ts";
+import type { App, Volume } from "./app.ts";
 
 /** An app mounts these to use or observe the machine that it runs on, whichever that is. */
 const systemPaths: readonly string[] = [
@@ -34,7 +34,25 @@ export function hostDataOf(app: Mounts): readonly string[] {
 
 /** Whether the app always returns to its host data, as Docker users expect. Other apps do so only after a drain. */
 export function staysWithHostData(app: Mounts): boolean {
-  return isComposeService(app) && !app.onEveryAgent && hostDataOf(app).length > 0;
+  return (isComposeService(app) || savesHostData(app)) && !app.onEveryAgent && hostDataOf(app).length > 0;
+}
+
+export function savesHostData({ container }: Mounts): boolean {
+  return container?.volumes.some(({ backup }) => backup !== undefined) ?? false;
+}
+
+export function mountsOfHostPath({ container }: Mounts, path: string): readonly Volume[] {
+  return container?.volumes.filter(({ hostPath = "" }) => normalisePath(hostPath) === path) ?? [];
+}
+
+/** Returns the other places to which the app can write data: portable paths, and the volumes of storage drivers. */
+export function externalDataOf(app: Mounts): readonly string[] {
+  const sources = [
+    ...writableSources(app).map(normalisePath),
+    ...(app.container?.volumes ?? []).flatMap(({ external }) => external?.name ?? []),
+    ...dockerMountsOf(app).flatMap(({ source }) => normalisePath(source) || []),
+  ];
+  return [...new Set(sources)].filter((source) => !isSystemPath(source) && !hostDataOf(app).includes(source));
 }
 
 /** Whether Docker parameters mount a volume that is not host data, because it is anonymous or belongs to a storage driver. */

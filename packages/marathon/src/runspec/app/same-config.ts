@@ -36,10 +36,15 @@ function liveSettingsOf(app: App): readonly unknown[] {
 
 /** Returns the backup settings of each volume of an app or pod. */
 export function backupsOf({ container }: App): readonly VolumeBackupSettings[] {
-  return container?.volumes.map(({ persistent, named }) => (persistent ?? named)?.backup ?? {}) ?? [];
+  return (
+    container?.volumes.map(({ persistent, named, backup }) =>
+      backup ? { enabled: true, ...backup } : ((persistent ?? named)?.backup ?? {}),
+    ) ?? []
+  );
 }
 
-function withoutBackup<V extends Pick<PodVolume, "persistent" | "named">>(volume: V): V {
+function withoutBackup<V extends Pick<PodVolume, "persistent" | "named"> & { readonly backup?: unknown }>(volume: V): V {
+  if (volume.backup) return { ...volume, backup: undefined };
   const key = volume.named ? "named" : "persistent";
   return volume[key]?.backup ? { ...volume, [key]: { ...volume[key], backup: undefined } } : volume;
 }

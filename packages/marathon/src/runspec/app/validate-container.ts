@@ -2,6 +2,7 @@ import type { App, Container, Volume } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 import { hasExternalVolume, validateExternal, validateSoleHolder } from "./external-volumes.ts";
 import { validateLinuxInfo } from "../linux-info.ts";
+import { hostDataOf, normalisePath } from "./host-data.ts";
 import { isLocalVolume } from "./resident.ts";
 import { validateBackup, validateMountPath, validateNamedVolume } from "./validate-named.ts";
 import { validateLocalVolume } from "./validate-resident.ts";
@@ -65,6 +66,17 @@ function validateVolume(
   );
   if (kinds.length !== 1)
     return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
+  if (volume.backup) {
+    const { hostPath = "", mode, backup } = volume;
+    return hostPath.startsWith("/") && mode !== "RO" && hostDataOf(app).includes(normalisePath(hostPath)) && !app.onEveryAgent
+      ? validateBackup(app, backup, `${path}/backup`)
+      : [
+          violation(
+            `${path}/backup`,
+            "needs a writable, absolute hostPath that is neither a system path nor portable, and an app without onEveryAgent",
+          ),
+        ];
+  }
   if (volume.secretFile) {
     const { mode, uid, gid } = volume.secretFile;
     if (volume.secret === undefined || !app.container?.docker)

@@ -65,7 +65,7 @@ function sharedVolumes(appId: string, { volumes }: Container): Container["volume
     .filter((volume) => !volume.persistent && !persistent.has(volume.hostPath?.split("/")[0] ?? ""))
     .map((volume) => {
       const { named } = volume;
-      if (!named) return volume;
+      if (!named) return volume.backup ? { ...volume, backup: undefined } : volume;
       return { ...volume, named: { ...named, name: fullVolumeName(named.name, appId), size: undefined, backup: undefined } };
     });
 }

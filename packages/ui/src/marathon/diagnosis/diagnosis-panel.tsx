@@ -38,7 +38,7 @@ export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "
 
 /** A volume may need attention although all instances are running. */
 function isAboutVolume({ kind }: Cause): boolean {
-  return kind === "volumeNearlyFull" || kind === "volumeKeepsSize" || kind === "waitsForData" || kind === "dataOutsideVolumes";
+  return ["volumeNearlyFull", "volumeKeepsSize", "waitsForData", "dataOutsideVolumes", "divergedCopy"].includes(kind);
 }
 
 interface Props {

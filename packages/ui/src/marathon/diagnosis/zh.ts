@@ -194,7 +194,9 @@ export const cause = renderer<Cause, "kind">("kind", {
     return `${instances} 个实例运行在正在排空的节点 ${host} 上：${progress}`;
   },
   waitsForHostData: ({ paths, hosts, why }) =>
-    `正在等待 ${hosts.join("、")}，应用的数据在该机器的 ${paths.join("、") || "Docker 卷"} 中。该机器${{ drained: "已被排空", notOffered: "未提供资源", doesNotFit: "无法再运行一个实例" }[why]}。如需放弃这些数据并在其他机器上启动，请添加约束 ["hostname", "UNLIKE", "${hosts[0]}"]，或使用 --leave-data 排空该机器`,
+    why === "missing"
+      ? `${hosts[0]} 不是原来存放数据的机器，其上的 ${paths[0]} 为空。请在“卷”页面恢复备份、将完整目录移到该处，或删除该记录以便不带数据启动`
+      : `正在等待 ${hosts.join("、")}，应用的数据在该机器的 ${paths.join("、") || "Docker 卷"} 中。该机器${{ drained: "已被排空", notOffered: "未提供资源", doesNotFit: "无法再运行一个实例" }[why]}。如需放弃这些数据并在其他机器上启动，请添加约束 ["hostname", "UNLIKE", "${hosts[0]}"]，或使用 --leave-data 排空该机器`,
   rebalancing: ({ from, to, status, reason, message }) =>
     `重新均衡，将一个实例从 ${from} 迁移到 ${to}：${moveStatusesZh[status]}${reason ? `，${moveReasonsZh[reason].slice(0, -1)}` : ""}${quoted("任务消息", message)}`,
   agentsEvacuated: ({ agentIds }) =>
@@ -210,6 +212,7 @@ export const cause = renderer<Cause, "kind">("kind", {
   migrating: ({ waitsFor, dependency }) =>
     ({
       exit: "迁移任务尚未退出",
+      backup: "迁移任务正在等待数据备份完成",
       previousRun: "迁移任务正在等待上一次运行停止",
       dependency: `迁移任务正在等待 ${dependency} 运行且健康`,
     })[waitsFor],
@@ -252,7 +255,7 @@ export const cause = renderer<Cause, "kind">("kind", {
   waitsForVolumeOperation: ({ operation, target, message, copiesApp }) =>
     copiesApp
       ? `此次发布正在将 ${copiesApp} 的数据复制到 ${target}${quoted("详情", message)}`
-      : `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
+      : `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入", verify: "验证", download: "下载" }[operation]}完成${quoted("详情", message)}`,
   volumeOperationDelayed: ({ target, message }) => `${target} 的卷操作正在等待或重试${quoted("详情", message)}`,
   newerVolumeCopy: ({ host, volumeId, target, needsChoice }) => {
     const id = volumeId.slice(0, 8);
@@ -261,6 +264,12 @@ export const cause = renderer<Cause, "kind">("kind", {
       ? `${found}。选定数据前不会启动任务：运行“mesolite volumes restore ${target} --from ${id}”使用该副本，或运行“mesolite volumes delete ${id}”将其丢弃`
       : `${found}。该节点报告副本是否完整、且旧任务不再使用它之后，任务才会启动`;
   },
+  waitsForMigration: ({ migration, hasFailed }) =>
+    hasFailed
+      ? `迁移任务 ${migration} 在恢复的数据上运行失败。请查看其日志并重启它，或跳过迁移任务重新恢复`
+      : `正在等待迁移任务 ${migration} 在恢复的数据上运行完成`,
+  divergedCopy: ({ host, volumeId }) =>
+    `节点 ${host} 上的旧副本 ${volumeId.slice(0, 8)} 在被替换后仍有写入，可能含有当前副本没有的数据。请先导出，再将其删除`,
   oldVolumeCopy: ({ host, volumeId }) => {
     const id = volumeId.slice(0, 8);
     return `节点 ${host} 上的卷 ${id} 是旧副本，存有新副本的机器恢复后任务才会启动。如果该机器已损坏，请运行“mesolite volumes restore ${id}”恢复最新备份，或加上“--from ${id}”继续使用旧数据`;

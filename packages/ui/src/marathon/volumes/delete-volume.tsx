@@ -34,6 +34,11 @@ export function DeleteVolume({ volume, close }: { volume: Volume; close: () => v
       <p>
         {state === "missing" ? volumeMessages.recordIsRemoved : <b>{volumeMessages.dataIsDestroyed(containerPath, appId)}</b>}
       </p>
+      {volume.divergence && (
+        <p>
+          <b>{volumeMessages.divergence[volume.divergence]}</b>
+        </p>
+      )}
       {state === "suspended" && <p>{volumeMessages.instanceIsRemoved}</p>}
       <Problem error={error} what={volumeMessages.cannotDelete} />
     </PlanDialog>

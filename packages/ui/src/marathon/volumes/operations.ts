@@ -41,7 +41,7 @@ export const cancelOperation = (id: string): Promise<unknown> => marathon.volume
 export async function startOperation(request: VolumeOperationRequest, file: File | undefined): Promise<void> {
   const started = await marathon.volumeOperations.start(request);
   let operation = started[0];
-  if (!operation || (request.kind !== "export" && request.kind !== "import")) return;
+  if (!operation || !["export", "import", "download"].includes(request.kind)) return;
   while (operation.step !== "copying") {
     if (!isActive(operation)) throw new Error(operation.message ?? operation.step);
     await new Promise((resolve) => setTimeout(resolve, activePollMs));
@@ -52,6 +52,6 @@ export async function startOperation(request: VolumeOperationRequest, file: File
   else
     Object.assign(document.createElement("a"), {
       href: withSession(`..${path}`),
-      download: `${operation.target.slice(1)}.tar`,
+      download: request.path?.split("/").at(-1) || `${operation.target.slice(1)}.tar`,
     }).click();
 }

@@ -99,8 +99,16 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       width: "110px",
       isOptional: true,
       value: ({ lastBackupAt = "" }) => lastBackupAt,
-      cell: ({ lastBackupAt }) =>
-        lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />,
+      cell: ({ lastBackupAt, lastVerifiedAt }) => (
+        <>
+          {lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />}
+          {lastVerifiedAt !== undefined && (
+            <div className="note">
+              {volumeMessages.verified} <Ago atMs={Date.parse(lastVerifiedAt)} />
+            </div>
+          )}
+        </>
+      ),
     },
     {
       key: "state",
@@ -116,7 +124,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       value: () => "",
       cell: (volume) => (
         <>
-          {volume.state !== "in-use" && volume.state !== "deleting" && (
+          {(volume.kind ? volume.state === "missing" : volume.state !== "in-use" && volume.state !== "deleting") && (
             <Button
               className="writes"
               isSmall

@@ -1,4 +1,4 @@
-import type { Volume, VolumeOperation } from "@mesolite/api";
+import type { Volume, VolumeBackup, VolumeOperation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ComponentProps, type ReactNode, useEffect, useId, useState } from "react";
 import { ago } from "../../shared/format.ts";
@@ -60,7 +60,10 @@ function ResizeDialog({ volume, close }: Props): ReactNode {
 }
 
 function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperation["kind"] }): ReactNode {
-  const [typed, setTyped] = useState({ to: "", from: "", backup: "" });
+  const [typed, setTyped] = useState({ to: "", from: "", backup: "", path: "" });
+  const [skipMigrations, setSkipMigrations] = useState(false);
+  const [machineIsOff, setMachineIsOff] = useState(false);
+  const readsBackup = kind === "restore" || kind === "verify" || kind === "download";
   const [settled, settle] = useState(typed);
   useEffect(() => {
     const timer = setTimeout(() => settle(typed), typingPauseMs);
@@ -68,15 +71,24 @@ function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperatio
   }, [typed]);
   const [file, setFile] = useState<File>();
   const [to, from, backup] = [settled.to, settled.from, settled.backup].map((text) => text.trim() || undefined);
-  const request = { kind, target: volume.id, to, from, backup };
-  const action = useAction(() => startOperation(request, file), close);
+  const request = {
+    kind,
+    target: volume.id,
+    to,
+    from,
+    backup,
+    skipMigrations,
+    path: kind === "download" ? settled.path : undefined,
+  };
+  const action = useAction(() => startOperation({ ...request, machineIsOff }, file), close);
   const plan = useQuery({ ...operationPlan(request), enabled: !action.isPending });
-  const saved = useQuery({ ...backups(from ?? volume.id), enabled: kind === "restore" }).data?.backups ?? [];
+  const saved = useQuery({ ...backups(from ?? volume.id), enabled: readsBackup }).data?.backups ?? [];
+  const { unreachableMachine, migrations } = plan.data?.[0] ?? {};
   return (
     <PlanDialog
       title={texts.actions[kind]}
       confirm={texts.actions[kind]}
-      isDisabled={!plan.isSuccess || typed !== settled}
+      isDisabled={!plan.isSuccess || typed !== settled || (unreachableMachine !== undefined && !machineIsOff)}
       isPending={action.isPending}
       error={action.error}
       run={() => action.run(false)}
@@ -87,20 +99,29 @@ function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperatio
       </p>
       <div className="form">
         {kind === "restore" && (
-          <>
-            <Field
-              label={texts.source}
-              hint={texts.sourceHint}
-              value={typed.from}
-              onChange={({ target }) => setTyped({ ...typed, from: target.value, backup: "" })}
-            />
-            <Choice
-              label={texts.backup}
-              options={{ "": texts.latest, ...Object.fromEntries(saved.map(({ id, time }) => [id, timeText(time)])) }}
-              value={typed.backup}
-              change={(id: string) => setTyped({ ...typed, backup: id })}
-            />
-          </>
+          <Field
+            label={texts.source}
+            hint={texts.sourceHint}
+            value={typed.from}
+            onChange={({ target }) => setTyped({ ...typed, from: target.value, backup: "" })}
+          />
+        )}
+        {readsBackup && (
+          <Choice
+            label={texts.backup}
+            options={{ "": texts.latest, ...Object.fromEntries(saved.map((one) => [one.id, backupText(one)])) }}
+            value={typed.backup}
+            change={(id: string) => setTyped({ ...typed, backup: id })}
+          />
+        )}
+        {kind === "download" && (
+          <Field
+            label={texts.path}
+            hint={texts.pathHint}
+            required
+            value={typed.path}
+            onChange={({ target }) => setTyped({ ...typed, path: target.value })}
+          />
         )}
         {(kind === "move" || kind === "restore") && (
           <Field
@@ -125,15 +146,34 @@ function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperatio
         <p key={planned.volumeIds.join()}>
           <b>
             {planned.backup && `${texts.usesBackup(timeText(planned.backup.time))} `}
-            {planned.to !== undefined && `${texts.goesTo(planned.to)} `}
+            {planned.to !== undefined && kind !== "verify" && kind !== "download" && `${texts.goesTo(planned.to)} `}
             {planned.stops.length > 0 && texts.restarts(planned.stops.join(", "))}
+            {planned.migrations && ` ${texts.migrates(planned.migrations.join(", "))}`}
           </b>{" "}
           {planned.message}
         </p>
       ))}
+      {(migrations ?? skipMigrations) && <Check label={texts.skipMigrations} isOn={skipMigrations} change={setSkipMigrations} />}
+      {unreachableMachine !== undefined && (
+        <Check label={texts.isOff(unreachableMachine)} isOn={machineIsOff} change={setMachineIsOff} />
+      )}
       <Problem error={plan.error} what={texts.impossible} />
     </PlanDialog>
   );
+}
+
+function Check({ label, isOn, change }: { label: string; isOn: boolean; change: (isOn: boolean) => void }): ReactNode {
+  return (
+    <p>
+      <label>
+        <input type="checkbox" checked={isOn} onChange={({ currentTarget }) => change(currentTarget.checked)} /> {label}
+      </label>
+    </p>
+  );
+}
+
+function backupText({ time, release, isDamaged }: VolumeBackup): string {
+  return `${timeText(time)}${release === undefined ? "" : texts.release(release)}${isDamaged ? texts.damaged : ""}`;
 }
 
 function timeText(time: string): string {

@@ -16,7 +16,8 @@ const commands: Readonly<Record<VolumeState, readonly VolumeCommand[]>> = {
 
 export function VolumeMenu({ volume, choose }: { volume: Volume; choose: (command: VolumeCommand) => void }): ReactNode {
   const [isOpen, setOpen] = useState(false);
-  if (commands[volume.state].length === 0) return null;
+  const offered = commandsOf(volume);
+  if (offered.length === 0) return null;
   const dots = (
     <button
       type="button"
@@ -34,7 +35,7 @@ export function VolumeMenu({ volume, choose }: { volume: Volume; choose: (comman
       <Menu opened onChange={setOpen} position="bottom-end">
         <Menu.Target>{dots}</Menu.Target>
         <Menu.Dropdown>
-          {commands[volume.state].map((command) => (
+          {offered.map((command) => (
             <Menu.Item key={command} onClick={() => choose(command)}>
               {texts.actions[command]}
             </Menu.Item>
@@ -43,4 +44,10 @@ export function VolumeMenu({ volume, choose }: { volume: Volume; choose: (comman
       </Menu>
     </Mantine>
   );
+}
+
+function commandsOf({ state, kind, isUnsaved, lastBackupAt }: Volume): readonly VolumeCommand[] {
+  const all = lastBackupAt === undefined ? commands[state] : ([...commands[state], "verify", "download"] as const);
+  if (!kind) return all;
+  return isUnsaved ? [] : all.filter((command) => !["resize", "move", "import"].includes(command));
 }

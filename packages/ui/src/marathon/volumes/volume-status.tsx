@@ -15,7 +15,7 @@ const tones: Readonly<Record<VolumeState, Tone>> = {
 
 /** The state of a volume, with an explanation if it needs one. */
 export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
-  const { state, retainedAt, isNearlyFull, lacksBackup } = volume;
+  const { state, retainedAt, isNearlyFull, lacksBackup, isUnsaved, divergence } = volume;
   const note = noteOf(volume);
   return (
     <>
@@ -30,9 +30,14 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
           <StateLabel tone="bad">{volumeMessages.nearlyFull}</StateLabel>
         </div>
       )}
-      {lacksBackup && (
+      {divergence && (
         <div>
-          <StateLabel tone="wait">{volumeMessages.noRecentBackup}</StateLabel>
+          <StateLabel tone="bad">{volumeMessages.divergence[divergence]}</StateLabel>
+        </div>
+      )}
+      {(lacksBackup ?? isUnsaved) && (
+        <div>
+          <StateLabel tone="wait">{isUnsaved ? volumeMessages.unsaved : volumeMessages.noRecentBackup}</StateLabel>
         </div>
       )}
       {note !== undefined && <div className="note">{note}</div>}
@@ -40,7 +45,10 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
   );
 }
 
-function noteOf({ state, retainedBecause, files }: Volume): string | undefined {
+function noteOf({ state, retainedBecause, files, kind, isUnsaved, divergence }: Volume): string | undefined {
+  if (divergence) return undefined;
+  if (kind && state !== "missing")
+    return kind === "hostPath" && isUnsaved ? volumeMessages.savingAdvice : volumeMessages.kinds[kind];
   if (state === "in-use" && files?.state === "written") return volumeMessages.writtenFiles(files.path ?? "");
   if (state === "in-use") return files?.state === "uploaded" ? volumeMessages.uploadedFiles : undefined;
   if (state === "retained") return retainedBecause && volumeMessages.retentionReasons[retainedBecause];

@@ -10,7 +10,7 @@ const pollMs = 5000;
 export const volumes = (app: string | undefined) =>
   queryOptions({
     queryKey: ["volumes", app],
-    queryFn: ({ signal }) => marathon.volumes.list({ app, signal }),
+    queryFn: ({ signal }) => marathon.volumes.list({ app, all: true, signal }),
     refetchInterval: ({ state }) => (isGone(state.error) ? false : pollMs),
   });
 

@@ -1,0 +1,111 @@
+/** The last step of an operation. The data is safe by now. It ends when each app serves, so that the next replica can follow. */
+import { oneLine } from "@mesolite/base";
+import { hostDataWaitText, missingHostData } from "../explain/host-data.ts";
+import { migrationText } from "../explain/lifecycle-causes.ts";
+import { counts, type Instance, isHealthy } from "../model/instance.ts";
+import { provenAtMs } from "../model/replace.ts";
+import { destinationOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
+import type { App } from "../runspec/app/app.ts";
+import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
+import { awaitedMigration } from "../state/due-migrations.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { Turn } from "../turn.ts";
+import { homeOf } from "./check-destination.ts";
+import { endOperation } from "./end-operation.ts";
+import { putMessage } from "./put-operation.ts";
+import { startVolumeOperations } from "./start-operations.ts";
+import { liveUsersOf } from "./volume-sets.ts";
+
+/** The users may have to pull an image, and a database may have to replay its log. */
+const startTimeoutMs = 600_000;
+const slowStartMs = 15_000;
+/** An app may fail a few times until a database that has moved with it is up. */
+const maxFailures = 3;
+
+export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
+  if (record.copiedFrom) return endOperation(turn, record, "done"); // The release waits for its users itself.
+  const { state, nowMs } = turn;
+  const migrations = (record.migrations ?? []).flatMap((id) => state.root.apps.get(id) ?? []);
+  const due = migrations.filter(({ id }) => state.dueMigrations.has(id));
+  const failed = due.find((app) => hasFailed(state, app));
+  if (failed)
+    return endOperation(
+      turn,
+      record,
+      "failed",
+      `The data was replaced, but ${migrationText({ kind: "waitsForMigration", migration: failed.id, hasFailed: true })}`,
+    );
+  const running = due.find(({ id }) => state.instances.tallyOf(id).running > 0);
+  if (running) return putMessage(turn, record, `Running the migration ${running.id}`);
+  const users = [...record.stops, ...(record.dependants ?? [])].flatMap((id) => state.root.apps.get(id) ?? []);
+  const down = users.filter((app) => isDown(turn, record, app));
+  const [awaited] = [...down.filter((app) => !awaitedMigration(state, app)), ...due, ...down];
+  if (!awaited) return endOperation(turn, record, "done");
+  const [lost] = missingHostData(state, awaited);
+  if (lost) return endOperation(turn, record, "failed", `${awaited.id} has the new volumes, but ${hostDataWaitText(lost)}`);
+  const waitedMs =
+    nowMs - Math.max(record.sinceMs, state.startedAtMs, ...migrations.map((app) => completionOf(state, app)?.atMs ?? 0));
+  if (waitedMs < slowStartMs) return putMessage(turn, record, undefined);
+  const isOverdue = waitedMs >= startTimeoutMs;
+  const broken = down.filter(({ id }) => record.wereHealthy?.includes(id));
+  const isHopeless = ({ id }: App): boolean =>
+    (state.queue.get(id)?.backoff?.failures ?? 0) >= maxFailures ||
+    (isOverdue && !instancesOn(state, record, id).some(({ condition }) => condition === "Running"));
+  if (broken[0] && broken.every(isHopeless) && moveBack(turn, record, broken[0].id)) return;
+  const advice = `\`mesolite explain ${awaited.id}\` shows why`;
+  if (isOverdue)
+    endOperation(
+      turn,
+      record,
+      "failed",
+      `${awaited.id} has the new volumes, but has not become healthy in 10 minutes. ${advice}`,
+    );
+  else putMessage(turn, record, `${awaited.id} has the new volumes, but is not healthy yet. ${advice}`);
+}
+
+/** Returns the apps that a move must not leave broken. */
+export function healthyUsers(
+  state: MarathonState,
+  { kind, isReturn, sets }: VolumeOperationRecord,
+): readonly string[] | undefined {
+  if (kind !== "move" || isReturn) return undefined;
+  const healthy = liveUsersOf(state, sets).filter((one) => isHealthy(one, !!state.root.apps.get(one.appId)?.healthChecks.length));
+  return [...new Set(healthy.map(({ appId }) => appId))];
+}
+
+function ownSets({ sets }: VolumeOperationRecord, appId: string): readonly VolumeSet[] {
+  return sets.filter(({ owner, isNamed, hostPath, current }) => owner === appId && !isNamed && !hostPath && current);
+}
+
+function instancesOn({ instances }: MarathonState, record: VolumeOperationRecord, appId: string): readonly Instance[] {
+  const own = ownSets(record, appId);
+  return (
+    own.length === 0 ? instances.ofApp(appId) : own.flatMap(({ next }) => instances.get(next?.instanceId ?? "") ?? [])
+  ).filter(counts);
+}
+
+function isDown({ state, nowMs }: Turn, record: VolumeOperationRecord, app: App): boolean {
+  if (app.lifecycle === "once" || app.schedule || endedOf(state, app) === app.instances) return false;
+  // Without checks, only uptime shows that the app works on another machine.
+  const isUp = (one: Instance): boolean =>
+    isHealthy(one, app.healthChecks.length > 0) && (!record.wereHealthy || provenAtMs(app, one) <= nowMs);
+  const instances = instancesOn(state, record, app.id);
+  return ownSets(record, app.id).length === 0 ? !instances.some(isUp) : !instances.every(isUp);
+}
+
+/**
+ * Starts a move in the other direction. The old copy is not reused, because a task may have written to the new one.
+ * @returns false if that is impossible, as during a drain
+ */
+function moveBack(turn: Turn, record: VolumeOperationRecord, appId: string): boolean {
+  const request = { kind: "move", target: record.sets[0]?.next?.volumes[0]?.uuid ?? "", to: homeOf(record)?.agentId } as const;
+  if (!startVolumeOperations(turn, request, { isReturn: true }).ok) return false;
+  const cause = oneLine(turn.state.failures.get(appId)?.message ?? "it was not launched", 300);
+  endOperation(
+    turn,
+    record,
+    "failed",
+    `${appId} did not start on ${destinationOf(record)}, and returns to ${record.from} with its data: ${cause}`,
+  );
+  return true;
+}

@@ -1,0 +1,45 @@
+/** What a user must know before confirming an operation, or after it has succeeded. */
+import { oneLine } from "@mesolite/base";
+import { isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { releaseOf } from "../volume-backups/plan-backup.ts";
+import { partitionText, unreachableHome } from "./check-destination.ts";
+import { hasFailedInRelease, migrationsOfData } from "./dependent-migrations.ts";
+import { savingAdvice } from "./select-volumes.ts";
+import { usersOf } from "./volume-sets.ts";
+
+export function planWarning(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  if (!isReplacing(record)) return unsavedWarning(state, record);
+  const { sets, backup, migrations, request } = record;
+  const machine = unreachableHome(state, record);
+  const current = request.from === undefined ? releaseOf(state, sets[0]?.owner ?? "/") : undefined;
+  const failed = migrationsOfData(state, record).filter((app) => hasFailedInRelease(state, app));
+  const warnings = [
+    machine !== undefined && partitionText(machine),
+    migrations &&
+      current &&
+      backup?.release !== undefined &&
+      backup.release !== current.number &&
+      `The data of release ${backup.release} is migrated to release ${current.number}. To keep its schema, first run \`mesolite rollback ${current.groupId} --to ${backup.release}\``,
+    ...failed.map(({ id }) => `${id} does not run again, because it failed in its release`),
+    ...sets.map(
+      ({ hostPath, parts: [part] }) =>
+        hostPath && `Any current files in ${part?.containerPath} are kept in ${part?.containerPath}.replaced-TIME`,
+    ),
+    unsavedWarning(state, record),
+  ];
+  return warnings.filter(Boolean).join(". ") || undefined;
+}
+
+/** Names the other places in which the volumes' users keep data. */
+export function unsavedWarning(state: MarathonState, { kind, sets, backup }: VolumeOperationRecord): string | undefined {
+  if (kind !== "backup" && !(kind === "restore" && backup)) return undefined;
+  const saved = new Set(savedHostPaths(state).map(({ id }) => id));
+  const places = hostPathsOf(
+    state,
+    usersOf(state, sets).map(({ spec }) => spec),
+  );
+  const paths = new Set(places.flatMap(({ id, path }) => (saved.has(id) ? [] : path)));
+  return paths.size === 0 ? undefined : `The backup does not include ${oneLine([...paths].join(", "), 300)}. ${savingAdvice}`;
+}
