@@ -2,7 +2,9 @@
 import { describe } from "vitest";
 import { useMachines } from "./cluster.ts";
 import { changes } from "./scenarios/changes.ts";
+import { recovery } from "./scenarios/recovery.ts";
 
-useMachines(["a", "b"], ["busybox", "rabbitmq"]);
+useMachines(["a", "b", "rescue"], ["busybox", "rabbitmq", "micromamba", "restic"]);
 
 describe("changes", changes);
+describe("recovery", recovery); // It needs the cluster of "changes", and destroys it.

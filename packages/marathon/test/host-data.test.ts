@@ -145,6 +145,8 @@ describe("a Compose service with host data", () => {
     c.agents.push({ ...c.agents.pop()!, ...change });
     c.away.clear();
     c.advance(30_000);
+    c.dispatch({ kind: "hostPathsChecked", agentId: "agent-9", present: [{ path: "/srv/a", agentId: "agent-0" }] });
+    c.advance(10_000);
     expect(hosts(c)).toBe(host);
     expect(c.storedJson(`host-pins${id}`).hosts).toHaveLength(1);
   });

@@ -66,7 +66,7 @@ it("lists the places that have no backup, and names them after a backup", () => 
   };
   const c = running(service(unsaved, external, ...others[1][0], { ...unsaved, containerPath: "/s", hostPath: "/run/a.sock" }));
   expect(volumes(c)).toHaveLength(1);
-  expect(listed(c)).toMatchObject([
+  expect(listed(c).toReversed()).toMatchObject([
     { kind: "hostPath", containerPath: "/srv/pg", host: "host-0", isUnsaved: true },
     { kind: "external", containerPath: "e", isUnsaved: true },
   ]);

@@ -42,7 +42,9 @@ describe("a move", () => {
     expect([hosts(c), transfer(c)]).toMatchObject([[], { isFinal: true }]);
     report(c);
     c.offerFree();
-    expect([hosts(c), show(c, id).step]).toEqual([["host-1"], "done"]);
+    expect([hosts(c), show(c, id).step]).toEqual([["host-1"], "starting"]);
+    c.advance(3_000); // The app has no health check, so it must stay up for a moment.
+    expect(show(c, id).step).toBe("done");
     expect([summary(c), reserved(c, "agent-0")]).toEqual([["host-0 moved", "host-1 in-use"], ["disk"]]);
     expect(c.http("GET", "/v2/history?app=/shop/db").text).toContain("its volumes were moved to host-1");
     c.http("PUT", "/v2/apps/shop/db", { instances: 2 });

@@ -67,6 +67,8 @@ export async function openTestMachines<Name extends string>(options: TestMachine
 }
 
 export class TestMachine extends Machine {
+  /** A shell line that sets variables for `setUp`. */
+  exports = "";
   /** The default of `--dir`. */
   readonly dir = "/var/lib/mesolite/machine";
   /** The last `mesolite init` or `mesolite join`. Its output continues with the member daemon's log. */
@@ -132,7 +134,7 @@ export class TestMachine extends Machine {
   async setUp(words: string, daemonFlags = ""): Promise<string> {
     await this.member?.stop();
     const flags = `--agent.resources='${this.resources}' ${daemonFlags}`;
-    const program = this.start(`exec mesolite ${words} --foreground --ip ${this.ip} -- ${flags}`);
+    const program = this.start(`${this.exports}\nexec mesolite ${words} --foreground --ip ${this.ip} -- ${flags}`);
     this.member = program;
     const describe = (): string => `mesolite ${words} on ${this.name}; its output:\n${program.output()}`;
     const isReady = (): boolean => program.output().includes("is ready in the cluster");

@@ -5,6 +5,7 @@ import { persistenceIdOf } from "../model/reservation.ts";
 import type { VolumesMeasuredEvent } from "../model/volume-report.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isWithin } from "../runspec/path-id.ts";
+import { savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { specsOfVolume } from "../state/volume-users.ts";
 import type { Turn } from "../turn.ts";
@@ -31,7 +32,8 @@ export function onVolumesMeasured(turn: Turn, { agentId, volumes }: VolumesMeasu
  * Returns the agents that have volumes. A machine may have registered under a new ID since a volume was last used.
  * @param scope an app, a pod or a group
  */
-export function agentsWithVolumes({ root, instances, volumes, agents }: MarathonState, scope = "/"): ReadonlySet<string> {
+export function agentsWithVolumes(state: MarathonState, scope = "/"): ReadonlySet<string> {
+  const { root, instances, volumes, agents } = state;
   const ids = new Set<string>();
   const absentHosts = new Set<string>();
   const add = (agent: AgentInfo | undefined): void => {
@@ -40,7 +42,13 @@ export function agentsWithVolumes({ root, instances, volumes, agents }: Marathon
     if (!agents.byId.has(agent.agentId)) absentHosts.add(agent.host);
   };
   const deleting = [...volumes.deletions.values()].filter(({ isDone }) => !isDone);
-  for (const owners of [deleting, instances.withReservation(), volumes.retained.values(), volumes.named.values()])
+  for (const owners of [
+    deleting,
+    instances.withReservation(),
+    volumes.retained.values(),
+    volumes.named.values(),
+    savedHostPaths(state),
+  ])
     for (const { appId, agent } of owners) if (isWithin(appId, scope)) add(agent);
   for (const name of volumeNamesOf(root.apps.get(scope) ?? { id: scope })) add(volumes.named.get(name)?.agent);
   if (absentHosts.size > 0) for (const [id, { agent }] of agents.byId) if (absentHosts.has(agent.host)) ids.add(id);

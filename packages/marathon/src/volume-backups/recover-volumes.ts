@@ -44,7 +44,9 @@ export function recoverVolumes(turn: Turn, start: StartOperation): void {
   let starts = 0;
   for (const { id, target, agent } of pending) {
     const triedMs = recoveryAttempts.get(id);
-    const isLost = [agent.host, agent.agentId].some((name) => recovery.lostHosts.includes(name));
+    const isLost =
+      [agent.host, agent.agentId].some((name) => recovery.lostHosts.includes(name)) ||
+      state.volumes.reports.ofAgent(agent.agentId) === "gone";
     if (!(hasWaited || isLost) || operationOfVolume(state, id)) continue;
     if (nowMs < (triedMs ?? -Infinity) + retryDelayMs || starts++ >= maxStartsPerCheck) continue;
     recoveryAttempts.set(id, nowMs);

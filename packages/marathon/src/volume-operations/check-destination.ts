@@ -4,7 +4,7 @@ import { constraintMismatches } from "../matching/match-offer.ts";
 import { networkMismatches } from "../matching/network-mismatches.ts";
 import { platformMismatches } from "../matching/platform-mismatches.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
-import { type AgentInfo, type Instance, isUnreachable } from "../model/instance.ts";
+import { type AgentInfo, isUnreachable } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import { machineOf, readsBackup, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
@@ -57,9 +57,9 @@ export function hostDataProblem(state: MarathonState, record: VolumeOperationRec
 export function unreachableHome(state: MarathonState, record: VolumeOperationRecord): string | undefined {
   const home = homeOf(record);
   if (!home || (record.kind !== "restore" && record.kind !== "import")) return undefined;
-  const isCutOff = (instance: Instance): boolean => isUnreachable(instance) || isAgentAbsent(state, home.agentId);
-  const mayRun =
-    liveUsersOf(state, record.sets).some(isCutOff) || (record.stops.length > 0 && isAgentAbsent(state, home.agentId));
+  // A new leader knows the agents only after its first poll.
+  const isAbsent = (state.volumes.hasPolled ? isAgentAbsent : isAgentDown)(state, home.agentId);
+  const mayRun = liveUsersOf(state, record.sets).some(isUnreachable) || (isAbsent && record.stops.length > 0);
   return mayRun ? machineOf(home) : undefined;
 }
 

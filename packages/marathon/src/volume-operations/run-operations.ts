@@ -34,7 +34,7 @@ import { enterStep, putMessage, putOperation } from "./put-operation.ts";
 import { advanceReserving } from "./reserve-volumes.ts";
 import { restartIfAgentLost } from "./start-operations.ts";
 import { switchVolumes } from "./switch-volumes.ts";
-import { companionsOf, instanceSet, isAgentAbsent, isAgentDown, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
+import { companionsOf, instanceSet, isAgentDown, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
 
 /** Only timeouts and retries wait for this timer. Everything else continues in the step of its event. */
 const checkIntervalMs = 1_000;
@@ -95,7 +95,7 @@ function advance(turn: Turn, record: VolumeOperationRecord | undefined): void {
       return runTransfers(turn, record) ? finish(turn, record) : undefined;
     case "starting":
       if (!record.marksOldCopies) return awaitUsers(turn, record);
-      return isAgentAbsent(turn.state, workerOf(record)) || runTransfers(turn, record) ? releaseUsers(turn, record) : undefined;
+      return isAgentDown(turn.state, workerOf(record)) || runTransfers(turn, record) ? releaseUsers(turn, record) : undefined;
     case "planned":
     case "done":
     case "failed":
