@@ -15,6 +15,7 @@ export function addExecCommand(program: Command): void {
     )
     .argument("<command...>", "the program and its arguments; use sh -c '…' for a shell command")
     .description("Run a command in a task's container, with the task's user and environment")
+    .option("--any", "if the app has several instances, choose one; a healthy one is preferred")
     .option("-i, --interactive", "forward standard input to the command")
     .option("-t, --tty", "allocate a terminal, for shells and editors");
   addAddresses(command)

@@ -16,6 +16,7 @@ import { CommandError } from "../report.ts";
 import { runningTask } from "./running-task.ts";
 
 export interface ExecOptions extends Addresses {
+  readonly any?: true;
   readonly interactive?: true;
   readonly tty?: true;
 }
@@ -33,7 +34,7 @@ export async function exec(name: string, argv: readonly string[], options: ExecO
   const tasks = await tasksForName(listed, name, options);
   // If no task matches the name, it may be the ID of a standalone container. The agents are queried only in that case.
   const isTask = problem !== undefined || targetOf(tasks, name) !== undefined;
-  const task = runningTask(isTask ? tasks : (await standaloneContainers(options)).tasks, name);
+  const task = runningTask(isTask ? tasks : (await standaloneContainers(options)).tasks, name, options.any);
   if (typeof task === "string") throw new CommandError(hidden === undefined ? task : `${task}. ${hidden}`);
   const { container, agentAddress } = task;
   if (!container || agentAddress === undefined)

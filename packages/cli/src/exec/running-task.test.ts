@@ -28,6 +28,15 @@ test("selects the running task of an app and ignores its earlier tasks", () => {
   expect(runningTask(tasks, "a2")).toMatchObject({ id: "a2" });
 });
 
+test("--any prefers a healthy task, and then one whose machine responds", () => {
+  const impaired: Task[] = [
+    { ...of("lost", "/web"), unconfirmedSinceMs: 1 },
+    { ...of("sick", "/web"), health: "unhealthy" },
+  ];
+  expect(runningTask([...impaired, ...tasks], "web", true)).toMatchObject({ id: "a1" });
+  expect(runningTask(impaired, "web", true)).toMatchObject({ id: "sick" });
+});
+
 test.each([
   ["web", "/web has 2 running tasks. Specify one of them:\n  a1  on host-of-a1\n  a2  on host-of-a2"],
   ["b", "b is not running: its state is failed"],
