@@ -68,6 +68,12 @@ const missing = {
       : "needs Prometheus and promtool (package prometheus)",
   rsyslog: () => (existsSync("/usr/sbin/rsyslogd") ? undefined : "needs rsyslog (package rsyslog)"),
   postgresql: () => (existsSync("/usr/lib/postgresql") ? undefined : "needs PostgreSQL (package postgresql)"),
+  patroni: () =>
+    ["/usr/bin/patroni", "/usr/lib/python3/dist-packages/etcd", "/usr/bin/etcd", "/usr/bin/etcdctl", "/usr/sbin/haproxy"].every(
+      (path) => existsSync(path),
+    )
+      ? undefined
+      : "needs Patroni, etcd and HAProxy (packages patroni, python3-etcd, etcd-server, etcd-client and haproxy)",
   redis: () => (existsSync("/usr/bin/redis-server") ? undefined : "needs Redis (package redis-server)"),
   rabbitmq: () =>
     existsSync("/usr/lib/rabbitmq") && spawnSync("/usr/bin/python3", ["-c", "import pika"]).status === 0
