@@ -43,7 +43,8 @@ export async function openVirtualIps(options: VirtualIpsOptions): Promise<Virtua
     };
   }
   if (flags.vip_mode !== "loopback") {
-    const nftables = await openNftablesBalancer(flags.vip_range, options.network, log);
+    const probing = options.probing && fromDaemonAddress(options.probing, options.network);
+    const nftables = await openNftablesBalancer(flags.vip_range, options.network, probing, log);
     if (nftables.ok) return new BalancedVirtualIps("nftables", nftables.value, options).restore();
     if (flags.vip_mode === "nftables") throw new StartError(`dns: --vip_mode=nftables: ${nftables.error}`);
     log.warn(

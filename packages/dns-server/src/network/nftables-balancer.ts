@@ -13,6 +13,7 @@ import {
   readUplinks,
   routeToLoopback,
 } from "../vips/container-networks.ts";
+import { DeadConnections } from "../vips/dead-connections.ts";
 import { DrainingConnections, flowName } from "../vips/draining-connections.ts";
 import { emptyTableScript, pickChainScript, tableName, timeoutsScript, uplinkScript } from "../vips/nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "../vips/range-state.ts";
@@ -20,6 +21,7 @@ import { runTool } from "../vips/run-tool.ts";
 import { forEachInSlices } from "../vips/for-each-in-slices.ts";
 import { PendingChanges } from "../vips/pending-changes.ts";
 import type { ReadPorts } from "../vips/port-table.ts";
+import { discardPort, type Probing } from "../vips/probing-balancer.ts";
 import { TableContent, Transaction } from "../vips/table-content.ts";
 
 /** How often the table is checked, and a failed change is retried. */
@@ -31,6 +33,7 @@ const checksPerFullCheck = 5;
 export async function openNftablesBalancer(
   range: Ipv4Range,
   network: LocalNetwork | undefined,
+  probing: Probing | undefined,
   log: Log,
 ): Promise<Result<Balancer>> {
   if (process.getuid?.() !== 0) return err("the DNS server does not run as root");
@@ -43,7 +46,7 @@ export async function openNftablesBalancer(
   if (!free.ok) return free;
   const lock = await tryLock("daemon", range);
   if (!lock) return err(`another DNS server on this machine uses --vip_range=${range.text}`);
-  return ok(new NftablesBalancer(range, network, lock, state !== "missing", log));
+  return ok(new NftablesBalancer(range, network, probing, lock, state !== "missing", log));
 }
 
 class NftablesBalancer implements Balancer {
@@ -53,6 +56,7 @@ class NftablesBalancer implements Balancer {
   readonly #log: Log;
   readonly #warnings: ThrottledLog;
   readonly #draining: DrainingConnections;
+  readonly #dead: DeadConnections | undefined;
   readonly #timer: NodeJS.Timeout;
   readonly #wanted = new Map<string, ReadPorts>();
   #changed = new PendingChanges<string>();
@@ -71,7 +75,14 @@ class NftablesBalancer implements Balancer {
   #isUdpCleanupQueued = false;
   #dockerDestinations = "";
 
-  constructor(range: Ipv4Range, network: LocalNetwork | undefined, lock: Lock, tableExists: boolean, log: Log) {
+  constructor(
+    range: Ipv4Range,
+    network: LocalNetwork | undefined,
+    probing: Probing | undefined,
+    lock: Lock,
+    tableExists: boolean,
+    log: Log,
+  ) {
     this.#range = range;
     this.#network = network;
     this.#content = new TableContent(range);
@@ -82,6 +93,16 @@ class NftablesBalancer implements Balancer {
     this.#draining = new DrainingConnections(scanFlows, (reason) =>
       this.#warnings.write("conntrack", `Cannot list connections, so instances are stopped without waiting for them: ${reason}`),
     );
+    this.#dead =
+      probing &&
+      new DeadConnections({
+        listStale: () => this.#staleFlows("tcp"),
+        isSilent: async ({ target }) => {
+          const [address = "", port] = target.split(":");
+          return (await probing.probe(address, Number(port) || discardPort)) === "silent";
+        },
+        remove: async (flow) => this.#warnOnError("reset the connections to a dead instance", await deleteStaleFlows(flow)),
+      });
     this.#timer = setInterval(() => {
       this.#isRepairDue = true;
       if (this.#hasFlushed) void this.flush();
@@ -114,6 +135,7 @@ class NftablesBalancer implements Balancer {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearInterval(this.#timer);
+    this.#dead?.stop();
     await this.#lastPass;
     await this.#udpCleanup;
     await this.#lock.release();
@@ -174,6 +196,7 @@ class NftablesBalancer implements Balancer {
     await this.#configureBridges(isRebuild);
     if (isRebuild) this.#warnOnError("extend the timeouts of connections", await runTool("nft", [timeoutsScript(this.#range)]));
     if (transaction.mayHaveStaleFlows) this.#scheduleUdpCleanup();
+    this.#dead?.schedule();
     return loaded;
   }
 
@@ -196,21 +219,26 @@ class NftablesBalancer implements Balancer {
     if (this.#isUdpCleanupQueued) return;
     this.#isUdpCleanupQueued = true;
     this.#udpCleanup = this.#udpCleanup.then(async () => {
-      await this.#lastPass; // A table that is being rebuilt lacks some VIPs.
+      await this.#lastPass;
       this.#isUdpCleanupQueued = false;
-      const content = this.#content;
-      const flows = new Map<string, Flow>();
-      const scanned = await scanFlows((flow) => {
-        const stale = flow.protocol === "udp" && content.staleFlow(flow);
-        if (stale) flows.set(flowName(stale), stale);
-      });
-      this.#warnOnError("list UDP flows", scanned);
-      for (const flow of flows.values())
-        if (!this.#isStopped) this.#warnOnError("remove the UDP flows of a stopped instance", await deleteUdpFlows(flow));
+      for (const flow of await this.#staleFlows("udp"))
+        if (!this.#isStopped) this.#warnOnError("remove the UDP flows of a stopped instance", await deleteStaleFlows(flow));
       // A running ping keeps its backend too. Its next request chooses again.
       if (this.#network?.current && !this.#isStopped)
         this.#warnOnError("remove the flows of pings", await deleteMatching(["-p", "icmp", "--orig-dst", this.#range.text]));
     });
+  }
+
+  async #staleFlows(protocol: Flow["protocol"]): Promise<readonly Flow[]> {
+    await this.#lastPass; // A table that is being rebuilt lacks some VIPs.
+    const content = this.#content;
+    const flows = new Map<string, Flow>();
+    const scanned = await scanFlows((flow) => {
+      const stale = flow.protocol === protocol && content.staleFlow(flow);
+      if (stale) flows.set(flowName(stale), stale);
+    });
+    this.#warnOnError(`list ${protocol.toUpperCase()} flows`, scanned);
+    return [...flows.values()];
   }
 
   #warnOnError(action: string, result: Result<unknown>): void {
@@ -218,7 +246,7 @@ class NftablesBalancer implements Balancer {
   }
 }
 
-function deleteUdpFlows(flow: Flow): Promise<Result<unknown>> {
+function deleteStaleFlows(flow: Flow): Promise<Result<unknown>> {
   if (flow.port !== 0) return deleteFlows(flow);
-  return deleteMatching(["-p", "udp", "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", "")]);
+  return deleteMatching(["-p", flow.protocol, "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", "")]);
 }

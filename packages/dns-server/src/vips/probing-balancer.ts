@@ -39,7 +39,7 @@ const maxRereadEndpoints = 100;
 /** An excluded backend comes after all others. It is still used if all have failed, because the fault may be in the probes. */
 const excludedRank = 100;
 /** No port of a backend for all ports is known. A container that refuses a connection to the discard port is alive. */
-const discardPort = 9;
+export const discardPort = 9;
 
 interface Machine {
   readonly address: string;

@@ -94,7 +94,7 @@ export class TableContent {
     }
   }
 
-  /** Returns a UDP flow if its backend gets no new traffic. The ports are 0 if that holds for every port of the backend. */
+  /** Returns a flow if its backend gets no new traffic. The ports are 0 if that holds for every port of the backend. */
   staleFlow(flow: Flow): Flow | undefined {
     const { address, port, target } = flow;
     const ports = this.#addresses.get(address);
