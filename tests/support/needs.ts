@@ -38,6 +38,7 @@ const missing = {
   pip: () => (spawnSync("python3", ["-m", "pip", "--version"]).status === 0 ? undefined : "needs pip (package python3-pip)"),
   iperf3: () => (spawnSync("iperf3", ["--version"]).status === 0 ? undefined : "needs iperf3"),
   restic: () => (spawnSync("restic", ["version"]).status === 0 ? undefined : "needs restic"),
+  rclone: () => (spawnSync("rclone", ["version"]).status === 0 ? undefined : "needs rclone"),
   micromamba: () =>
     spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install programs from conda-forge",
   maven: () => (spawnSync("mvn", ["-version"]).status === 0 ? undefined : "needs Maven and a Java runtime (package maven)"),
