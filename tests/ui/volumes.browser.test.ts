@@ -1,4 +1,5 @@
 /** Persistent volumes in the web UI, in a real browser against a real cluster. */
+import { readFileSync } from "node:fs";
 import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -80,7 +81,7 @@ test("a volume is enlarged, backed up, restored, moved, exported and imported", 
   await using browser = await openBrowser();
   const { page, errors } = browser;
   const dialog = page.getByRole("dialog");
-  await startApps(cluster.marathonUrl, [residentApp("/db")]);
+  await startApps(cluster.marathonUrl, [{ ...residentApp("/db"), cmd: "echo row > data/table; sleep 1000" }]);
   const first = await volumeIn(cluster, "/db", "in-use");
   await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
   const latest = page.getByRole("list", { name: "Recent operations" }).getByRole("listitem").first();
@@ -97,6 +98,13 @@ test("a volume is enlarged, backed up, restored, moved, exported and imported", 
   await run("Resize", () => dialog.getByLabel("Size in MiB").fill("30"));
   await rowOf(page, "30 MiB").waitFor();
   await run("Back up");
+  await run("Verify backup");
+  await rowOf(page, "verified").waitFor();
+  const [file] = await Promise.all([
+    page.waitForEvent("download"),
+    run("Download file", () => dialog.getByLabel("Path").fill("table")),
+  ]);
+  expect([file.suggestedFilename(), readFileSync(await file.path(), "utf8")]).toEqual(["table", "row\n"]);
   await run("Restore", async () =>
     violations.push(...(await checkAppearance(page, "volume-restore", dialog.getByText("The data is from")))),
   );
