@@ -11,7 +11,7 @@ import { cleanText, print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
-import { findAgent, getAgent, isUnreachable, operate } from "./agents.ts";
+import { agentsOf, findAgent, getAgent, isUnreachable, operate } from "./agents.ts";
 import { type DataOptions, offerDataOptions, requireMovable } from "./data-options.ts";
 import { endEvacuation, evacuate, hasEvacuation, type Plan, planDrain, readEvacuation } from "./evacuate.ts";
 import { abandonsData, planLines } from "./evacuation-text.ts";
@@ -89,6 +89,9 @@ async function showPlan(
   const { evacuation } = plan;
   for (const line of planLines(hostname, evacuation, { gone: options.gone === true, force: request.force === true }))
     await print(`${line}\n`);
+  const agents = evacuation.remaining > 0 ? await acrossFailover("the master", () => agentsOf(options.master)) : [];
+  if (agents.length > 1 && agents.every(({ id, deactivated }) => id === agent.id || deactivated))
+    await print('All other machines are drained, so nothing can move until you run "mesolite undrain" for one of them\n');
   const chosen = offers && (await offerDataOptions(evacuation, options, !options.yes && !options.dryRun));
   if (chosen) return showPlan(agent, { ...request, ...chosen }, options, false);
   requireMovable(evacuation, request);
