@@ -1,7 +1,5 @@
 // @module-tag slow
 // Moves, downloads and restores that go wrong, on a master and an agent from `init`.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, vi } from "vitest";
 import {
   addUser,
@@ -87,10 +85,11 @@ step("a copy that was written during a partition is reported", async () => {
 });
 
 step("a verification fails if the stored data is corrupt", async () => {
-  await run("volumes verify db");
-  for (const entry of readdirSync(`${on.neighbour.root}/s3`, { recursive: true, withFileTypes: true })) {
-    const path = join(entry.parentPath, entry.name);
-    if (entry.isFile() && /\/data\/\w\w\/\w{64}/.test(path)) writeFileSync(path, readFileSync(path).reverse());
-  }
+  await asAdmin("config set backup.repository /var/tmp/repository");
+  await run("exec db -- sh -c 'head -c 1000000 /dev/urandom > /data/table'");
+  await run("volumes backup db");
+  await poll(() => run("volumes verify db")).toContain("can be restored");
+  const packs = "find /var/tmp/repository/data -type f -size +900k";
+  await on.a.run(`for pack in $(${packs}); do echo corrupt | dd of=$pack bs=1 seek=500000 conv=notrunc; done`);
   await expectFailure("volumes verify db", "The verification of /shop/db");
 });
