@@ -141,6 +141,7 @@ export const directoryOrder = {
     "fetcher/",
     "logs/",
     "sessions/",
+    "pause-watchdog/",
     "containerizer.ts",
     "compose.ts",
     "container-events.ts",

@@ -67,6 +67,10 @@ describe.for([
   const onlyEntry = (directory: string): string => `${directory}/${readdirSync(directory)[0]}`;
   const count = (directory: string, name = "a"): number => readFileSync(`${directory}/${name}`).readUInt32LE();
   const expectCounting = (live: string) => expect.poll(() => count(live)).toBeGreaterThan(count(live));
+  const untilPaused = (live: string) =>
+    expect
+      .poll(() => readFileSync(`/proc/${readFileSync(`${live}/pid`, "utf8")}/stat`, "utf8"), { interval: 2 })
+      .toContain(") T ");
 
   /** Returns the directory of the volume. */
   async function deploy(id: string, coldMiB: number, hotMiB: number, backup = {}): Promise<string> {
@@ -128,11 +132,22 @@ describe.for([
     expect(await mesolite("volumes", "backups", "locked")).toContain("There are no backups");
   });
 
+  test.for(["SIGKILL", "SIGSTOP"] as const)("a pause ends although the agent gets %s", { tags: ["slow"] }, async (signal) => {
+    const id = signal.toLowerCase();
+    const live = await deploy(id, 40, 30, { maxPauseSeconds: 3 });
+    const saved = attempt("volumes", "backup", id);
+    await untilPaused(live);
+    process.kill(cluster.agent.pid, signal);
+    await expectCounting(live);
+    if (signal === "SIGKILL") await cluster.startAgent();
+    else process.kill(cluster.agent.pid, "SIGCONT");
+    expect((await saved).output).toContain(signal === "SIGKILL" ? "as backup" : "within a pause of 3 s");
+  });
+
   test("an agent that crashes during the pause resumes the task, and the backup is repeated", { tags }, async () => {
     const live = await deploy("crash", 0, 1);
-    const stat = `/proc/${readFileSync(`${live}/pid`, "utf8")}/stat`;
     const saved = backUpAndRead("crash");
-    await expect.poll(() => readFileSync(stat, "utf8"), { interval: 2 }).toContain(") T ");
+    await untilPaused(live);
     cluster.killAgent();
     await cluster.startAgent();
     expectOneMoment(await saved, 100);

@@ -43,6 +43,7 @@ export function composeContainerizers(backends: Backends): Containerizer {
     updateResources: async (containerId: string, resources: ContainerResources) =>
       owners.get(containerId)?.updateResources(containerId, resources),
     setPaused: async (containerId, isPaused) => owners.get(containerId)?.setPaused?.(containerId, isPaused),
+    resumeTarget: (containerId) => owners.get(containerId)?.resumeTarget?.(containerId),
     setGpus: async (containerId, gpus) => owners.get(containerId)?.setGpus?.(containerId, gpus),
     onExit(listener: (exited: ContainerExited) => void): () => void {
       const stops = all.map((backend) => backend.onExit(listener));

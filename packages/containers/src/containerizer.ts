@@ -22,6 +22,7 @@ import type {
 } from "@mesolite/base";
 import type { ContainerEntry } from "./container-entry.ts";
 import type { Session, TerminalInput } from "./sessions/session.ts";
+import type { ResumeTarget } from "./pause-watchdog/pause-watchdog.ts";
 
 /** The result of a launch. Each `launch` call has exactly one. */
 export type LaunchOutcome =
@@ -123,6 +124,8 @@ export interface Containerizer {
    * @throws if the state could not be changed
    */
   setPaused?(containerId: string, isPaused: boolean): Promise<void>;
+  /** Returns undefined if the container is not running. */
+  resumeTarget?(containerId: string): ResumeTarget | undefined;
   /** Calls `listener` when a running container is throttled. Returns a function that removes the listener. */
   onThrottled(listener: (held: ContainerThrottled) => void): () => void;
 

@@ -46,6 +46,7 @@ export { type Launching, type LaunchingOptions, startLaunching } from "./launchi
 export { canMountResolver } from "./process/resolver-mounts.ts";
 export { ownerTag } from "./process/script-runner.ts";
 export { ProcessContainerizer, type ProcessContainerizerOptions } from "./process/containerizer/process-containerizer.ts";
+export { type PauseWatchdog, startPauseWatchdog } from "./pause-watchdog/pause-watchdog.ts";
 export { withPauses } from "./pauses.ts";
 export { isAccessGroup } from "./sandbox/access-group.ts";
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";

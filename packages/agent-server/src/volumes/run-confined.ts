@@ -12,9 +12,17 @@ import { withoutPriority } from "@mesolite/containers/daemon-cgroups";
 import { TransferError } from "./transfer-context.ts";
 
 export interface ConfinedCommand {
+  /** A name or an absolute path. */
   readonly program: string;
   readonly args: readonly string[];
-  readonly volumes: readonly { readonly name: string; readonly path: string; readonly isWritable?: boolean }[];
+  readonly volumes: readonly {
+    readonly name: string;
+    readonly path: string;
+    readonly isWritable?: boolean;
+    readonly isFile?: boolean;
+  }[];
+  /** A file outside the system's directories that the program needs. */
+  readonly script?: string;
   /** Shows all of the host's directories and processes. Such a program must stop its own children if the agent dies. */
   readonly seesHost?: boolean;
   /** Nothing is inherited from the agent. */
@@ -56,7 +64,7 @@ const maxStderrLength = 8192;
 export function requireProgram(name: string): string {
   const path = findProgram(name);
   if (path !== undefined) return path;
-  const source = { setpriv: "util-linux", unshare: "util-linux", find: "findutils" }[name] ?? name;
+  const source = { setpriv: "util-linux", unshare: "util-linux", find: "findutils", "mkfs.xfs": "xfsprogs" }[name] ?? name;
   throw new TransferError(
     `${name} is not installed on ${hostname()}. Install it there, for example with: apt-get install ${source}`,
   );
@@ -140,12 +148,14 @@ function waitForExit(
   });
 }
 
-function setupScript({ program, volumes, seesHost }: ConfinedCommand, isRoot: boolean): string {
-  const file = requireProgram(program);
+function setupScript({ program, script, volumes, seesHost }: ConfinedCommand, isRoot: boolean): string {
+  const file = program.startsWith("/") ? program : requireProgram(program);
   for (const { name } of volumes)
     if (name.split("/").includes("..")) throw new TransferError(`${JSON.stringify(name)} is not a valid name for a volume`);
   const shown = readdirSync("/", { withFileTypes: true }).filter(({ name }) =>
-    seesHost ? !["sys", "volumes", "lost+found"].includes(name) : systemDirectory.test(name) || file.startsWith(`/${name}/`),
+    seesHost
+      ? !["sys", "volumes", "lost+found"].includes(name)
+      : systemDirectory.test(name) || [file, script].some((path) => path?.startsWith(`/${name}/`)),
   );
   const links = shown.filter((entry) => entry.isSymbolicLink()).map(({ name }) => quote(`/${name}`));
   const directories = shown.filter((entry) => entry.isDirectory()).map(({ name }) => quote(`/${name}`));
@@ -158,7 +168,8 @@ function setupScript({ program, volumes, seesHost }: ConfinedCommand, isRoot: bo
   const identity = isRoot ? "" : `--map-user=${process.getuid?.()} --map-group=${process.getgid?.()}`;
   return [
     `mount -n -t tmpfs -o mode=755,size=1m confined ${root}`,
-    `mkdir -p ${[...directories.map((path) => root + path), ...volumes.map(({ name }) => mountPoint(name))].join(" ")}`,
+    `mkdir -p ${[...directories.map((path) => root + path), ...volumes.map(({ name, isFile }) => mountPoint(isFile ? "" : name))].join(" ")}`,
+    ...volumes.filter(({ isFile }) => isFile).map(({ name }) => `: > ${mountPoint(name)}`),
     ...(links.length === 0 ? [] : [`cp -P ${links.join(" ")} ${root}`]),
     `printf %s ${quote(fstab)} > ${root}/.fstab`,
     `mount -n --all --fstab ${root}/.fstab`,

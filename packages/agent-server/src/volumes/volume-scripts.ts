@@ -6,7 +6,7 @@ import { type ConfinedCommand, type ConfinedExit, runConfined, runUnconfined, vo
 import { TransferError } from "./transfer-context.ts";
 
 export function isDiskFull({ stderr }: ConfinedExit): boolean {
-  return /No space left on device|Disk quota exceeded|Wrote only \d+ of/.test(stderr);
+  return /No space left on device|Disk quota exceeded|Wrote only \d+ of/i.test(stderr);
 }
 
 /** @param action completes the sentence "Cannot ..." */

@@ -71,6 +71,7 @@ import { parsePullConfig, readHomeConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
 import { releaseSubPaths } from "./sub-path-mounts.ts";
 import { VolumeSeeder } from "./volume-seeder.ts";
+import type { ResumeTarget } from "../pause-watchdog/pause-watchdog.ts";
 
 export interface DockerContainerizerOptions extends AttachmentOptions {
   readonly runtimeDir: string;
@@ -314,6 +315,13 @@ export class DockerContainerizer implements Containerizer {
     const status = (await inspect(this.#engine, container.engineId))?.State.Status;
     if (status === (isPaused ? "running" : "paused"))
       await this.#engine.call({ method: "POST", path: `/containers/${container.engineId}/${isPaused ? "pause" : "unpause"}` });
+  }
+
+  resumeTarget(containerId: string): ResumeTarget | undefined {
+    const container = this.#containers.get(containerId);
+    if (container?.phase !== "running") return undefined;
+    const { outlivingCgroups } = this.#logs;
+    return { kind: "docker", socketPath: resolve(this.#options.socketPath), engineId: container.engineId, outlivingCgroups };
   }
 
   async updateResources(containerId: string, resources: ContainerResources): Promise<void> {

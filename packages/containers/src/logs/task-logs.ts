@@ -26,6 +26,7 @@ export interface TaskLogsOptions {
 }
 
 export class TaskLogs {
+  readonly outlivingCgroups: readonly string[];
   readonly #directory: string;
   readonly #logger: LoggerSettings | "sandbox";
   readonly #log: (message: string) => void;
@@ -40,6 +41,7 @@ export class TaskLogs {
   ) {
     const directory = `${runtimeDir}/logs-${ownerTag(owner)}`;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
+    this.outlivingCgroups = writerCgroups;
     this.#directory = directory;
     this.#logger = logger;
     this.#log = log;

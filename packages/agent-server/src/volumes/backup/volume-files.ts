@@ -1,7 +1,6 @@
-/** Runs `find` and other small programs on live volumes. */
+/** Runs `find` on live volumes. */
 import { createInterface } from "node:readline";
-import { runConfined, runUnconfined } from "../run-confined.ts";
-import { TransferError } from "../transfer-context.ts";
+import { runUnconfined } from "../run-confined.ts";
 
 /** File times come from a clock that lags by up to one timer tick, and some file systems store whole seconds. */
 const clockSlackMs = 1_100;
@@ -33,21 +32,4 @@ export async function markWrittenFiles(paths: readonly string[], syncedAtMs: num
   const { child, exited } = runUnconfined("find", args, signal);
   child.stdout.resume();
   await exited; // It reports an error for each file that was deleted meanwhile.
-}
-
-/** Copies a directory's contents by sharing their blocks. */
-export async function cloneFiles(from: string, to: string, signal: AbortSignal): Promise<void> {
-  const volumes = [
-    { name: "from", path: from },
-    { name: "to", path: to, isWritable: true },
-  ];
-  const { child, exited } = runConfined({
-    program: "cp",
-    args: ["-aT", "--reflink=always", "/volumes/from", "/volumes/to"],
-    volumes,
-    signal,
-  });
-  child.stdout.resume();
-  const { code, stderr } = await exited;
-  if (code !== 0) throw new TransferError(`Cannot clone the volume: ${stderr}`);
 }

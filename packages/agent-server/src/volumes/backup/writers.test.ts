@@ -33,6 +33,11 @@ test("at the limit of the pause, the writers resume only after the reading has s
   expect(log).toEqual(["pause a", "pause b", "stopped", "resume a", "resume b", "launches"]);
 });
 
+test("a result does not count if the agent hung beyond the limit, because the watchdog may have ended the pause", async () => {
+  const hang = async () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+  await expect(whilePaused(setUp().context, { volumes: [], hooks: [], maxPauseMs: 50 }, hang)).rejects.toThrow("within a pause");
+});
+
 test("nothing is read if one writer cannot be paused", async () => {
   const { log, context } = setUp("b");
   await expect(whilePaused(context, { volumes: [], hooks: [] }, async () => log.push("read"))).rejects.toThrow("no freezer");

@@ -3,12 +3,13 @@
  * can keep. A listing has each file's inode and ctime, which it cannot keep. Every record ends with a null byte.
  */
 import { randomBytes } from "node:crypto";
-import { open, statfs } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { errorMessage } from "@mesolite/base/error-message";
 import { releaseBuffers } from "../release-buffers.ts";
 import { runConfined, volumeMount, volumeName } from "../run-confined.ts";
 import { TransferError } from "../transfer-context.ts";
 import { exitError } from "../volume-scripts.ts";
+import { recentSeconds, tracksMappedWrites } from "./change-tracking.ts";
 
 export interface ListingTotals {
   diskBytes: number;
@@ -16,16 +17,12 @@ export interface ListingTotals {
   holeBytes: number;
 }
 
-/** A file that changed this recently may change again with the same timestamp, or may be in the middle of a write. */
-const recentSeconds = 2;
-/** ext4, XFS, Btrfs, F2FS and overlayfs update the ctime when a mapped page becomes dirty. Others, such as tmpfs, may not. */
-const tracksMappedWrites: ReadonlySet<number> = new Set([0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x794c7630]);
 const maxRecordLength = 65_536;
 
 /** Lists a volume. The last record is `end`, or `error MESSAGE`. */
 export async function* listFiles(path: string, isFinal: boolean, signal: AbortSignal): AsyncGenerator<Buffer> {
   try {
-    const isTracked = tracksMappedWrites.has(Number((await statfs(path, { bigint: true })).type & 0xffffffffn));
+    const isTracked = await tracksMappedWrites(path);
     const isUncertain = isTracked ? `-newerct @${(Date.now() / 1000 - recentSeconds).toFixed(3)}` : "-true";
     const record = (version: string): string => `-printf '%b %n %s ${version} %p\\0'`;
     const find = `find . ! -type f -printf '%b 1 0 \\0' -o ${isUncertain} ${record(randomBytes(8).toString("hex"))} -o ${record("%i:%C@")}`;

@@ -64,6 +64,7 @@ import { killProcesses, release, removeState, type CleanupDependencies } from ".
 import { ContainerMonitor } from "./container-monitor.ts";
 import { type ScriptRunner, signalProcess } from "../script-runner.ts";
 import { taskUser } from "../../sandbox/system-user.ts";
+import type { ResumeTarget } from "../../pause-watchdog/pause-watchdog.ts";
 
 export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "runtimeDir" | "owner" | "log"> {
   /** If undefined, processes are tracked by session and no limits apply. See `selectCgroups`. */
@@ -204,6 +205,19 @@ export class ProcessContainerizer implements Containerizer {
     if (container?.phase !== "running") return;
     if (isPaused) return stopMembers(container, this.#options.cgroups);
     for (const pid of await membersOf(container, this.#options.cgroups)) signalProcess(pid, "SIGCONT");
+  }
+
+  resumeTarget(containerId: string): ResumeTarget | undefined {
+    const container = this.#containers.get(containerId);
+    if (container?.phase !== "running") return undefined;
+    const cgroupFiles = this.#options.cgroups?.joins(containerId) ?? [];
+    return {
+      kind: "process",
+      containerId,
+      pid: container.pid,
+      cgroupFiles,
+      outlivingCgroups: this.#cleanup.logs.outlivingCgroups,
+    };
   }
 
   async updateResources(containerId: string, resources: ContainerResources): Promise<void> {
