@@ -21,6 +21,7 @@ export const names = [
   "proxy",
   "rollout",
   "volumes",
+  "backup-pause",
   "network",
   "compose",
   "idle-machine",

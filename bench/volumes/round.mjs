@@ -1,16 +1,14 @@
 // One round of the volumes benchmark. It runs in a sandbox, and prints its measurements as JSON.
 import { randomFillSync } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../peers/daemon.mjs";
 import { residentMB } from "../process-memory.mjs";
 import { addSecondNamespace, ips, sh, startCluster, startSsh } from "../two-machines.mjs";
+import { operate } from "./operate.mjs";
 
 const [directory, fileCount] = process.argv.slice(2);
 const repository = `${directory}/repository`;
 const passphrase = "the-passphrase-of-the-benchmark";
-const pollIntervalMs = 50;
-const operationTimeoutMs = 900_000;
 
 /** Writes every `step`th file with new random data, which restic can neither compress nor deduplicate. */
 function writeFiles(path, step = 1) {
@@ -25,17 +23,6 @@ async function timeMs(work) {
   const startMs = performance.now();
   await work();
   return performance.now() - startMs;
-}
-
-async function operate(request, onPoll) {
-  const [{ id }] = (await api("/v2/volume-operations", { target: "/db", ...request })).operations;
-  for (const endMs = performance.now() + operationTimeoutMs; performance.now() < endMs; await sleep(pollIntervalMs)) {
-    const { step, message, doneBytes } = await api(`/v2/volume-operations/${id}`);
-    onPoll?.(step, doneBytes);
-    if (step === "done") return;
-    if (step === "failed") throw new Error(`The ${request.kind} failed: ${message}`);
-  }
-  throw new Error(`The ${request.kind} did not finish`);
 }
 
 function volumeOn(machine) {
@@ -55,7 +42,7 @@ async function measureMove(source) {
   let [growthMB, copyMs, lastMs, isChanged] = [0, 0, 0, false];
   const moveMs = await timeMs(() => {
     lastMs = performance.now();
-    return operate({ kind: "move", to: ips[1] }, (step, doneBytes) => {
+    return operate(api, { target: "/db", kind: "move", to: ips[1] }, (step, doneBytes) => {
       growthMB = Math.max(growthMB, ...pids.map((pid, index) => residentMB(pid) - before[index]));
       if (step === "copying") copyMs += performance.now() - lastMs;
       lastMs = performance.now();
@@ -106,7 +93,7 @@ const restic = `RESTIC_PASSWORD=${passphrase} restic --repo ${repository} --cach
 const key = await until(async () => JSON.parse(await sh(`${restic} key list --json`)).find(({ current }) => current).id);
 for (const which of ["first", "second"]) {
   results[`${which}ResticMs`] = await timeMs(() => sh(`${restic} --key-hint ${key} backup --quiet plain`));
-  results[`${which}BackupMs`] = await timeMs(() => operate({ kind: "backup" }));
+  results[`${which}BackupMs`] = await timeMs(() => operate(api, { target: "/db", kind: "backup" }));
   for (const path of [target, "plain"]) writeFiles(path, 100);
 }
 console.log(JSON.stringify(results));
