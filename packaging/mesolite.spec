@@ -14,7 +14,7 @@ Requires: procps-ng, rsync, tar, util-linux, wireguard-tools, /usr/bin/script
 Requires: (java-21-openjdk-headless or java-17-openjdk-headless or java-25-openjdk-headless or java-latest-openjdk-headless)
 Requires(post,preun): coreutils, grep, sed
 # RHEL has restic only in EPEL, and Docker only in Docker's repository. No distribution has ZooKeeper, so the package includes it.
-Recommends: (moby-engine or docker-ce or podman-docker), bzip2, iproute-tc, kmod, restic, unzip, xz, zstd
+Recommends: (moby-engine or docker-ce or podman-docker), bzip2, iproute-tc, kmod, restic, unzip, xfsprogs, xz, zstd
 
 %description
 Mesolite runs containers, commands and Mesos frameworks on a cluster. This

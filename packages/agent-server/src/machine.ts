@@ -1,6 +1,7 @@
 import { statfsSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import type { DetectedMachine } from "@mesolite/resources";
+import { VolumeDisk } from "@mesolite/service/volume-disk";
 
 const mib = 2 ** 20;
 
@@ -11,6 +12,9 @@ export function detectMachine(workDir: string): DetectedMachine {
 
 function diskMiB(path: string): number | undefined {
   try {
+    // Volumes reserve most of the `disk` resource, so their disk counts, even while it is not mounted.
+    const record = new VolumeDisk(path).read();
+    if (record && record.step !== "copying") return Math.floor(record.sizeBytes / mib);
     const { bsize, blocks } = statfsSync(path);
     return Math.floor((bsize * blocks) / mib);
   } catch {

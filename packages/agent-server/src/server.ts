@@ -106,6 +106,9 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const store = await server.openStore(`${workDir}/meta`, "work_dir");
   const checkpoint = repairsCheckpoint ? withIdentityCopy(store, workDir, warn) : store;
   if (repairsCheckpoint) server.onStop(() => checkpoint.close());
+  const disks = new ExtraDisks(workDir, options.info.resources ?? [], log);
+  server.onStop(() => disks.stop());
+  await disks.mountVolumeDisk();
   const {
     containerizer: backends,
     clusterNetwork,
@@ -123,10 +126,11 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
   const evictable = minFreeBytes > 0 ? evictableContainers(backends, warn) : undefined;
-  const guard = evictable && new DiskGuard({ workDir, minFreeBytes, containers: evictable, warn });
-  server.onStop(() => guard?.stop());
+  const guards = [workDir, disks.volumeDisk?.mountPoint].flatMap((path) =>
+    evictable && path !== undefined ? new DiskGuard({ workDir: path, minFreeBytes, containers: evictable, warn }) : [],
+  );
+  for (const guard of guards) server.onStop(() => guard.stop());
   const core = new Agent();
-  const disks = new ExtraDisks(workDir, options.info.resources ?? [], log);
   const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state), disks);
   const containerizer = volumeGuard.watch(
     withPauses(secrets.containers(evictable ?? backends), `${options.runtimeDir}/paused`, warn),
@@ -145,7 +149,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     onExit: (listener) => nested.onExit(listener),
     recover: async (specs) => {
       const found = await nested.recover(specs, config.recover === "reconnect");
-      guard?.start(() => disk.reportChange()); // An earlier baseline would count all data of the recovered containers as growth.
+      // An earlier baseline would count all data of the recovered containers as growth.
+      for (const guard of guards) guard.start(() => disk.reportChange());
       return found;
     },
   };
@@ -163,7 +168,11 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     reportedRange = range;
     return runner.dispatch(event);
   };
-  const disk = new DiskReporter(config.workDir, () => store.space.shortage() ?? guard?.shortage(), feed);
+  const disk = new DiskReporter(
+    config.workDir,
+    () => store.space.shortage() ?? guards.map((guard) => guard.shortage()).find(Boolean),
+    feed,
+  );
   /**
    * Whether the core is blocked by a full disk. This happens when the last state change cannot be persisted, even after the store
    * has used its reserved disk space.

@@ -10,6 +10,8 @@ export const agentService = defineService({
   flags: agentFlags,
   async start(flags, log, overrides) {
     const { agentOptionsFromFlags, startAgent } = await import("./index.ts");
+    const { VolumeDisk } = await import("@mesolite/service/volume-disk");
+    if (flags.work_dir) await new VolumeDisk(flags.work_dir).awaitUnlocked();
     return startAgent({ ...(await agentOptionsFromFlags(flags, log)), ...overrides });
   },
   reference: {

@@ -8,6 +8,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   init: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   join: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   leave: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
+  "volume-disk": async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   member: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   "join-token": async () => (await import("./membership/join-token-command.ts")).addJoinTokenCommand,
   cluster: async () => (await import("./membership/cluster-command.ts")).addClusterCommand,
@@ -72,7 +73,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
 };
 
 /** The commands that run or change servers on this machine. All others also work on macOS and Windows. */
-const serverCommands: ReadonlySet<string> = new Set(["up", "down", "init", "join", "leave", "member"]);
+const serverCommands: ReadonlySet<string> = new Set(["up", "down", "init", "join", "leave", "volume-disk", "member"]);
 
 /** Alternative command names that are familiar from other tools. */
 export const aliases: Readonly<Record<string, string>> = {

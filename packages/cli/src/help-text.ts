@@ -50,6 +50,7 @@ Production cluster
   init                create a cluster with TLS and authentication, with this machine as its first master
   join TOKEN          add this machine to a cluster, as a master or an agent
   leave               move the tasks off this machine, and remove it from its cluster
+  volume-disk         put this machine's volumes on XFS, which shortens the pause of their backups
 
 Daemons
   member              manage the daemons of a machine that init or join has set up
@@ -182,7 +183,7 @@ Examples
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
 Both options accept a comma-separated list or a zk:// address. Without them, commands use the current context, if there is one.
-This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, convert, spark-driver and replay. For https:// addresses,
+This does not apply to the daemons, up, down, init, join, leave, volume-disk, can, token, certs, import, convert, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Every listing accepts --json, and --watch to keep it up to date.

@@ -31,7 +31,8 @@ export async function measureStores(
   const paths = new Map<string, Omit<MeasuredStore, "used">>();
   for (const { containerId: ownId, rootId: containerId, sandboxDir, volumePaths } of containers) {
     // The sandbox of a nested container is inside its parent's.
-    if (ownId === containerId) paths.set(sandboxDir, { containerId, mayBeOld: false });
+    const isElsewhere = ((await stat(sandboxDir).catch(() => undefined))?.dev ?? dev) !== dev;
+    if (ownId === containerId && !isElsewhere) paths.set(sandboxDir, { containerId, mayBeOld: false });
     const engine = await containerizer.storage?.(ownId).catch(() => undefined);
     const layerBytes = engine && unit === "bytes" && (await isOnDisk(engine.dir)) ? engine.layerBytes : undefined;
     stores.set(ownId, { containerId, used: layerBytes, mayBeOld: false });

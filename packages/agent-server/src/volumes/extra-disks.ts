@@ -1,6 +1,6 @@
 /**
  * Keeps volumes off the directory below an additional disk that is not mounted. The root of a disk need not be a mount point, so the
- * agent remembers the mount that each root was on.
+ * agent remembers the mount that each root was on. The disk from `mesolite volume-disk` is one of the roots.
  */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -9,9 +9,13 @@ import type { Resources } from "@mesolite/resources";
 import type { Log } from "@mesolite/runtime";
 import { replaceFileSync } from "@mesolite/runtime/replace-file";
 import { OptionalParts } from "@mesolite/service";
+import { VolumeDisk } from "@mesolite/service/volume-disk";
 import { mountPointOf } from "../work-dir/remove-sandbox.ts";
 
 export class ExtraDisks {
+  /** Undefined unless the volumes of the work directory are on a disk of their own. */
+  readonly volumeDisk: VolumeDisk | undefined;
+  #mountError: string | undefined;
   readonly #file: string;
   readonly #roots: readonly string[];
   readonly #log: Log;
@@ -23,6 +27,9 @@ export class ExtraDisks {
 
   constructor(workDir: string, resources: Resources, log: Log) {
     const roots = resources.flatMap(({ disk }) => (disk?.source?.path ?? disk?.source?.mount)?.root ?? []);
+    const volumeDisk = new VolumeDisk(workDir);
+    this.volumeDisk = volumeDisk.isInUse() ? volumeDisk : undefined;
+    if (this.volumeDisk) roots.push(volumeDisk.mountPoint);
     this.#file = join(workDir, "disk-mounts.json");
     this.#roots = [...new Set(roots.map((root) => resolve(workDir, root)))];
     this.#log = log;
@@ -34,7 +41,27 @@ export class ExtraDisks {
       log.error(`Cannot read ${this.#file}: ${errorMessage(error)}`);
       for (const root of this.#roots) this.#blocked.add(root);
     }
+    if (!this.volumeDisk) this.#findMissing();
+  }
+
+  /** Never rejects, because tasks without volumes can run without the disk. */
+  async mountVolumeDisk(): Promise<void> {
+    const disk = this.volumeDisk;
+    if (!disk) return;
+    const mount = (): Promise<void> => disk.mount((message) => this.#log.warn(message));
+    this.#mountError = await mount().then(() => undefined, errorMessage);
     this.#findMissing();
+    // A device can appear late in a boot. A file is left alone, because the operator may be repairing it.
+    if (this.#mountError === undefined || existsSync(disk.file)) return;
+    const retry = (): Promise<void> => mount().catch(() => Promise.reject(new Error(this.#describe(this.#findMissing()))));
+    void this.#parts.retry("disks", undefined, retry).then((isMounted) => {
+      this.#mountError = undefined;
+      if (isMounted) this.#findMissing();
+    });
+  }
+
+  stop(): void {
+    this.#parts.stop();
   }
 
   /** Returns why the volume at `path` must not be used, if its disk is missing. */
@@ -64,6 +91,7 @@ export class ExtraDisks {
   }
 
   #isMounted(root: string): boolean {
+    if (root === this.volumeDisk?.mountPoint) return this.volumeDisk.isMounted();
     const target = existsSync(`${root}/.`) ? realpathSync(root) : root; // This also triggers an automount.
     const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
     const mounted = lines.filter((line) => line !== "" && !line.includes(" - autofs ")).map(mountPointOf);
@@ -84,6 +112,12 @@ export class ExtraDisks {
   }
 
   #describe(roots: readonly string[]): string {
+    if (this.volumeDisk && roots.includes(this.volumeDisk.mountPoint)) {
+      if (this.volumeDisk.isMounted())
+        return "A volume was created or deleted while the volume disk was missing. Restart the agent";
+      const cause = this.#mountError === undefined ? "" : ` (${this.#mountError})`;
+      return `The volume disk is not mounted${cause}. Attach or repair it, and run "sudo mesolite volume-disk" on its machine`;
+    }
     const points = roots.map((root) => this.#mountPoints[root] ?? root).join(" and ");
     return `The disk at ${points} was not found. Mount it, and restart the agent. If you have moved its data, first delete ${this.#file}`;
   }

@@ -22,7 +22,8 @@ export function diskFullError(): TransferError {
 export async function requireSpace(path: string, bytes: number, { workDir, minFreeBytes = 0 }: Disk): Promise<void> {
   const [{ bsize, blocks, bavail, files, ffree }, own, work] = await Promise.all([statfs(path), stat(path), stat(workDir)]);
   if (blocks === 0) return; // The file system does not report its size.
-  const isGuarded = minFreeBytes > 0 && own.dev === work.dev;
+  const volumes = await stat(`${workDir}/volumes`).catch(() => undefined);
+  const isGuarded = minFreeBytes > 0 && (own.dev === work.dev || own.dev === volumes?.dev);
   const reserve = isGuarded ? protectedSpace(minFreeBytes, blocks * bsize, files) : { bytes: 0, inodes: 0 };
   if (ffree < reserve.inodes * reserveFactor)
     throw new TransferError(`The disk of ${hostname()} has too few free inodes. ${advice}`);

@@ -30,7 +30,7 @@ export function mountPointOf(line: string): string {
 }
 
 /** Returns the mount points at or below `path`, innermost first. */
-async function mountsBelow(path: string): Promise<readonly string[]> {
+export async function mountsBelow(path: string): Promise<readonly string[]> {
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
   const mounts = lines.map(mountPointOf);
   return mounts.filter((mount) => mount.startsWith(`${path}/`) || mount === path).toReversed();

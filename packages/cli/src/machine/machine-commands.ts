@@ -3,6 +3,7 @@ import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
 import type { LeaveOptions } from "./leave.ts";
 import type { InitOptions, JoinOptions, SetupOptions } from "./set-up.ts";
+import type { VolumeDiskOptions } from "./volume-disk.ts";
 
 const flagsHelp = `
 Running the command again is safe. It finishes an interrupted run, and starts the installed version of Mesolite.
@@ -13,7 +14,7 @@ describe the machine, as resources, addresses, ports and files do. All other fla
 replaces them, lists those that it drops, and asks for confirmation in a terminal.
 `;
 
-/** Adds `init`, `join`, `leave` and `member`. */
+/** Adds `init`, `join`, `leave`, `volume-disk` and `member`. */
 export function addMachineCommands(program: Command): void {
   const init = program
     .command("init")
@@ -93,6 +94,27 @@ On a copy of a machine, such as a cloned VM, the command resets only the copy.
 After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain NAME" to cancel.`,
     )
     .action((options: LeaveOptions) => report(async () => (await import("./leave.ts")).leave(options)));
+
+  program
+    .command("volume-disk")
+    .description("Put this machine's volumes on XFS, which shortens the pause of their backups")
+    .addOption(dirOption())
+    .addOption(new Option("--device <path>", "format this empty disk or partition").conflicts("size"))
+    .option("--size <size>", "use a preallocated file of this size, or enlarge that file")
+    .option("-y, --yes", "do not ask for confirmation (required without a terminal)")
+    .addHelpText(
+      "after",
+      `
+The volumes are copied while the apps run. All tasks on the machine then stop for the last changes, and start again. After an
+interruption, run the command again.
+
+Without options, the command shows the disk, mounts it if necessary, and uses the new space of an enlarged device.
+
+Examples
+  sudo mesolite volume-disk --device /dev/sdb
+  sudo mesolite volume-disk --size 100GB`,
+    )
+    .action((options: VolumeDiskOptions) => report(async () => (await import("./volume-disk.ts")).volumeDisk(options)));
 
   program
     .command("member")

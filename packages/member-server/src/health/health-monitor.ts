@@ -161,6 +161,7 @@ export class HealthMonitor {
       this.#diskWarnings = await diskWarnings([
         layout.dir,
         ...workDirs,
+        `${this.#workDirOf("agent")}/volumes`,
         layout.logs,
         layout.backups,
         this.#dockerRoot ?? layout.dir,

@@ -9,6 +9,7 @@ export { certificateSha256 } from "../machine/certificates.ts";
 export { DiskReserve } from "../machine/disk-reserve.ts";
 export { repairFromSpareCopies } from "../machine/spare-copies.ts";
 export { type LocalClients, localClients } from "../machine/local-clients.ts";
+export { localAgent } from "./local-agent.ts";
 export { otherMachines, volumeDirs } from "./local-data.ts";
 export { startMemberUnit } from "./member-unit.ts";
 export { readWelcome, setUpMachine, withSetupLock } from "./set-up-machine.ts";

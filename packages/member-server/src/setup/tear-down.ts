@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { daemonsCgroup, helpersCgroup } from "@mesolite/containers/daemon-cgroups";
 import { makeDirectory, silentLog } from "@mesolite/runtime";
+import { unmountIfMounted, VolumeDisk } from "@mesolite/service/volume-disk";
 import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { cgroupsRootOf, componentSpecs } from "../components/component-specs.ts";
 import { dockerSocketOf } from "../components/operator-flags.ts";
@@ -71,7 +72,19 @@ export async function tearDown({
     if (process.getuid?.() === 0) await runCleanup(dns, "--cleanup").catch(warn("remove the virtual IPs and the bridge"));
   }
   for (const root of [cgroupsRootOf(config), daemonsCgroup, helpersCgroup]) removeCgroups(root);
-  return moveData(layout, config, isRemoved);
+  const disk = new VolumeDisk(layout.workDir("agent"));
+  for (const path of [disk.staging, ...(disk.isInUse() ? [disk.mountPoint] : [])])
+    await unmountIfMounted(path).catch(warn("unmount the volume disk"));
+  const kept = moveData(layout, config, isRemoved);
+  await reportVolumeDisk(new VolumeDisk(join(kept, "agent")), report).catch(warn("find the volume disk"));
+  return kept;
+}
+
+async function reportVolumeDisk(disk: VolumeDisk, report: TearDownOptions["report"]): Promise<void> {
+  const record = disk.read();
+  if (!record || !disk.isInUse()) return;
+  const source = record.device === undefined ? disk.file : `UUID=${record.uuid}`;
+  report(`The volumes stay on their disk. To read them, run: sudo mount ${source} ${disk.mountPoint}`);
 }
 
 /** Removes an empty top-level cgroup from the unified hierarchy, or from each hierarchy of cgroup v1. */
