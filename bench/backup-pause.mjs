@@ -12,7 +12,7 @@ export async function* run({ words = [] }) {
   const rounds = sized(3, 1);
   const { ext4, xfs } = await runRoundInSandbox("volumes/pause-rounds.mjs", words[0] ?? sized(320, 3), rounds, sized(10, 1));
   const compared = (name, unit, mark, figures, floors) => line({ name, unit, rounds, mark, markOf: "ratio", figures, floors });
-  const pause = (name, mark, { pauseMs, checksumMs, tps: _, ...others }) => ({
+  const pause = (name, mark, { pauseMs, checksumMs, ...others }) => ({
     ...compared(name, "ms", mark, pauseMs, checksumMs),
     each: pauseMs,
     ...Object.fromEntries(Object.entries(others).map(([key, values]) => [key, Number(median(values).toFixed(1))])),

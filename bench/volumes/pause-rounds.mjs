@@ -83,6 +83,7 @@ async function measurePause({ name, load, onVolume, evict, checkpoint }) {
 
 process.chdir(directory);
 await addSecondNamespace();
+process.env.PGDATABASE = "postgres";
 process.env.HOME = directory;
 const { api, addSecondMachine } = await startCluster([
   `--marathon.backup_repository=${directory}/repository`,

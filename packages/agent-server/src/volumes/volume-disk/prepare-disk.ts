@@ -77,7 +77,8 @@ async function requireBlank(device: string): Promise<void> {
   const handle = await open(device, constants.O_RDONLY | constants.O_EXCL).catch((error: NodeJS.ErrnoException) => {
     throw error.code === "EBUSY" ? new Error(`${device} is in use, so it is not formatted`) : error;
   });
-  const { buffer } = await handle.read(Buffer.alloc(blankBytes)).finally(() => handle.close());
+  const { buffer } = await handle.read(Buffer.alloc(blankBytes));
+  await handle.close();
   const [signature] = (await runDiskTool("wipefs", "--no-act", "--noheadings", "--output=TYPE", device)).split("\n");
   if (signature || buffer.some((byte) => byte !== 0))
     throw new Error(

@@ -1,7 +1,7 @@
 /** The work of `mesolite volume-disk`. It runs beside the agent, and writes nothing to the present volumes. */
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { lstat, mkdir, open, readdir, readFile, realpath, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
+import { closeSync, existsSync, openSync } from "node:fs";
+import { lstat, mkdir, readdir, readFile, realpath, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import {
   runDiskTool,
@@ -59,7 +59,7 @@ async function update(
       `The volumes are already in ${record.device ?? disk.file}. To grow it, ${record.device === undefined ? "use --size" : "enlarge the device, and run the command without options"}`,
     );
   const wasMounted = disk.isMounted();
-  const unlock = await lock(disk);
+  const unlock = lock(disk);
   await disk.mount(host.report).finally(unlock);
   const grown = await growDisk(disk, { ...record, step: "done" }, target && "sizeBytes" in target ? target.sizeBytes : undefined);
   // At its start, the agent detects the size, and creates and deletes the volumes that had to wait.
@@ -101,7 +101,7 @@ async function fillAndSwitch(disk: VolumeDisk, record: VolumeDiskRecord, host: V
   await mkdir(`${scratch}/mirror`, { recursive: true, mode: 0o700 });
   if (!(await canClone(scratch, signal))) throw new Error("Backups cannot clone files on this machine. That needs Linux 5.18");
   host.report("Copying the volumes while the tasks run");
-  let unlock: (() => Promise<void>) | undefined;
+  let unlock: (() => void) | undefined;
   try {
     const [copy = ""] = await mirrorDirectories(
       [{ path: mountPoint, clones: false }],
@@ -110,7 +110,7 @@ async function fillAndSwitch(disk: VolumeDisk, record: VolumeDiskRecord, host: V
       async (mirror) => {
         await mirror.catchUp(Infinity);
         await syncVolume(staging, signal);
-        unlock = await lock(disk);
+        unlock = lock(disk);
         host.report("Stopping the tasks");
         await host.stopAgentAndTasks();
         await requireUnused(disk);
@@ -124,7 +124,7 @@ async function fillAndSwitch(disk: VolumeDisk, record: VolumeDiskRecord, host: V
     await disk.write({ ...record, step: "switching" });
     await disk.mount(() => {}); // The first mount has reported the same warning.
   } finally {
-    await unlock?.();
+    unlock?.();
   }
 }
 
@@ -146,10 +146,10 @@ async function requireUnused({ mountPoint }: VolumeDisk): Promise<void> {
 }
 
 /** Keeps agents from starting. The lock belongs to the open file, so it ends with this process. */
-async function lock(disk: VolumeDisk): Promise<() => Promise<void>> {
-  const handle = await open(disk.lock, "w", 0o600);
-  if (spawnSync(requireProgram("flock"), ["0"], { stdio: [handle.fd] }).status !== 0) throw new Error(`Cannot lock ${disk.lock}`);
-  return () => handle.close();
+function lock(disk: VolumeDisk): () => void {
+  const file = openSync(disk.lock, "w", 0o600);
+  if (spawnSync(requireProgram("flock"), ["0"], { stdio: [file] }).status !== 0) throw new Error(`Cannot lock ${disk.lock}`);
+  return () => closeSync(file);
 }
 
 async function removeStaging({ staging }: VolumeDisk): Promise<void> {
