@@ -4,12 +4,12 @@ import { spawnSync } from "node:child_process";
 import { line, median, runDirectly, sized } from "./measure.mjs";
 import { runRoundInSandbox, sandboxObstacle } from "./peers/sandbox.mjs";
 
-export async function* run({ words = [] }) {
+export async function* run({ full, words = [] }) {
   const programs = ["rsync", "restic", "java", "mkfs.xfs", "pgbench"];
   const missing = programs.find((name) => spawnSync("which", [name]).status !== 0);
   const obstacle = sandboxObstacle() ?? (missing && `${missing} is not on the PATH`);
   if (obstacle) return console.error(`backup-pause: skipped, because ${obstacle}`);
-  const rounds = sized(3, 1);
+  const rounds = full ? 3 : 1;
   const { ext4, xfs } = await runRoundInSandbox("volumes/pause-rounds.mjs", words[0] ?? sized(320, 3), rounds, sized(10, 1));
   const compared = (name, unit, mark, figures, floors) => line({ name, unit, rounds, mark, markOf: "ratio", figures, floors });
   const pause = (name, mark, { pauseMs, checksumMs, ...others }) => ({

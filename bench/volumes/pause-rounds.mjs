@@ -1,6 +1,7 @@
 // The rounds of the backup-pause benchmark. They run in a sandbox, and print their measurements as JSON.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { root } from "../../scripts/prepare.mjs";
@@ -54,13 +55,18 @@ async function measureRate({ load, evict, checkpoint }) {
 }
 
 async function measurePause({ name, load, onVolume, evict, checkpoint }) {
-  const client = spawn("sh", ["-c", `exec ${load} -T 900 -l --aggregate-interval=1 --log-prefix=${name}/log`], {
+  const client = spawn("sh", ["-c", `exec ${load} -T 1000 -l --aggregate-interval=1 --log-prefix=${name}/log`], {
     stdio: "ignore",
   });
-  await sleep(3000);
-  const touched = await onVolume('find . -type f -newerct "2 seconds ago" -printf "%p "');
+  // PostgreSQL writes to its tables only when its buffers are full.
+  await sleep(seconds * 1000);
   await sh(`: > ${name}/pauses`);
-  await operate(api, { target: `/${name}`, kind: "backup" });
+  let touched;
+  const onPoll = () => {
+    const pauseMs = Number.parseInt(readFileSync(`${name}/pauses`, "utf8"));
+    if (pauseMs > 0) touched ??= onVolume(`find . -type f -newerct @${(Date.now() - pauseMs) / 1000 - 2} -printf "%p "`);
+  };
+  await operate(api, { target: `/${name}`, kind: "backup" }, onPoll, 500);
   const [hostLoad] = loadavg();
   if (!client.kill("SIGALRM")) throw new Error("pgbench stopped during the backup");
   await once(client, "exit");
@@ -69,12 +75,12 @@ async function measurePause({ name, load, onVolume, evict, checkpoint }) {
   const slowestTransactionMs = Number(await sh(`cut -d' ' -f6 ${name}/log.${client.pid} | sort -n | tail -1`)) / 1000;
   await checkpoint();
   // The checkpoint has renamed old segments of the log.
-  const files = await onVolume(`ls ${touched} 2> /dev/null | xargs`);
+  const files = await onVolume(`ls ${await touched} 2> /dev/null | xargs`);
   await evict();
   const times = [];
   for (const program of [checksums.at(-1), ...checksums]) {
     const startMs = performance.now();
-    await onVolume(`${program} ${files}`);
+    await onVolume(`${program} < /dev/null ${files}`);
     times.push(performance.now() - startMs);
   }
   const touchedMB = Number(/(\d+)\ttotal/.exec(await onVolume(`du -cBMB ${files.trim()} | tr -d MB`))[1]);

@@ -204,7 +204,7 @@ step("an S3 server that goes away fails backups and restores, and the app contin
   const disconnect = (): void => on.storage.setLink(false);
   onTestFinished(() => on.storage.setLink(true));
 
-  await writeData(20, "big2"); // So little is uploaded while the app is paused.
+  await writeData(20, "big2"); // The upload takes long enough to be interrupted.
   await expect.soft(interrupted(backup, machine, disconnect)).rejects.toThrow(unreachable);
   await expectOneWriter();
   for (const words of [backup, restore]) await expect(ann(words)).rejects.toThrow(unreachable);

@@ -26,6 +26,7 @@ export class KeptFile {
   version: string | undefined;
   /** The last pass that found the file. */
   pass = 0;
+  hasAttributes = false;
   readonly #digests: Uint8Array[] = [];
   #size = 0;
 

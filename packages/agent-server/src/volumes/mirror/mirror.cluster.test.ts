@@ -35,7 +35,7 @@ test.concurrent.for([false, true])("the copy is exact after every kind of change
     for f in shrinks grows zeroed; do head -c 17000001 /dev/urandom > $f; done
     for f in large renamed mapped quiet/large; do head -c 1100000 /dev/urandom > $f; done
     truncate -s 50M sparse; echo x > one; ln one two; ln one three; ln -s one link; mkfifo fifo; mknod null c 1 3
-    touch -r a/f b/f; ${setAttribute("a")}; ${setAttribute("quiet/large")}`);
+    touch -r a/f b/f; ${setAttribute("a")}; ${setAttribute("large")}; ${setAttribute("quiet/large")}`);
   const writer = `import mmap, os, sys
 maps = [mmap.mmap(os.open(name, os.O_RDWR), 1) for name in ("mapped", "mapped-small")]
 for line in sys.stdin:
@@ -53,6 +53,7 @@ for line in sys.stdin:
     await writeMapped(2);
     sh(`mv a c; mv b a; rm -r gone becomes-*; echo > becomes-file; mkdir becomes-dir; ln -s ${root}/secret becomes-link
       for f in small large quiet/f; do touch -r $f ../time; printf '!' 1<> $f; touch -r ../time $f; done
+      python3 -c 'import os; os.removexattr("large", "user.a")'
       truncate -s 17000001 shrinks; echo more >> grows; head -c 1M /dev/zero 1<> zeroed; echo x >> sparse; mv renamed c/deep
       cp -p two new; mv new two; ln -sfn two link; chown 7:8 owner large .; chmod 4750 large; ${setAttribute(".")}`);
     await mirror.finish(signal);

@@ -2,13 +2,15 @@
  * Copies a changing directory in passes. A pass reads only the files whose inode or ctime has changed, and each of them once.
  *
  * Large files and files with several names are kept by inode in `kept`, and are linked into `tree`, so a rename costs no copy. rsync
- * creates everything else, and sets all attributes. It sees the kept files only in the final pass, in which their sizes match.
+ * creates everything else meanwhile. The kept files get their attributes once, after their last write.
  * Paths are Latin-1 strings, which preserves names that are not valid UTF-8.
  */
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import * as fs from "node:fs";
 import { promisify } from "node:util";
 import { recentSeconds } from "../copy/change-tracking.ts";
+import { segmentBytes } from "./copy-segment.ts";
 import { KeptFile, maxThreads } from "./kept-file.ts";
 
 export interface MirrorSpec {
@@ -24,6 +26,8 @@ export interface MirrorSpec {
 const root = "tree";
 const keptBytes = 2 ** 20;
 const rsyncArgs = ["-dlptgoDAX", "--numeric-ids", "--sparse", "--size-only", "--modify-window=-1", "--force", "--from0"];
+/** Without -R, cp would open a FIFO that has replaced the file. */
+const cpArgs = ["-PR", "--preserve=mode,ownership,timestamps,xattr", "--attributes-only", "--parents"];
 const rsyncCodes = { writeFailed: 11, vanished: 24 };
 /** The errors for a path that was removed or replaced. */
 const raceCodes: ReadonlySet<unknown> = new Set(["ENOENT", "ENOTDIR", "ELOOP", "ENXIO", "EAGAIN", "ESTALE", "EACCES"]);
@@ -38,7 +42,7 @@ export class TreeMirror {
   #listings = new Map<string, string>();
   #pass = 0;
   #isFinal = false;
-  /** Whether rsync's last run skipped entries. It does not say which. */
+  /** Whether rsync or cp skipped entries in the last pass. They do not say which. */
   #wasPartial = false;
   /** The open file with the paths for rsync. */
   #list = -1;
@@ -56,12 +60,13 @@ export class TreeMirror {
     const listings = new Map<string, string>();
     this.#addToList(root);
     await this.#visitDirectory(root, listings);
-    await Promise.all(this.#updates);
     this.#listings = listings;
     fs.closeSync(this.#list);
+    await Promise.all([...this.#updates, this.#runRsync()]);
     for (const [id, { pass, path }] of isFinal ? [] : this.#kept)
       if (pass !== this.#pass && this.#kept.delete(id)) fs.unlinkSync(path);
-    this.#runRsync();
+    if ((await this.#run("xargs", ["-0r", "cp", ...cpArgs, "-t", this.#spec.to], "kept-list")) !== 0) this.#wasPartial = true;
+    fs.unlinkSync(`${this.#spec.to}/kept-list`);
   }
 
   async #visitDirectory(directory: string, listings: Map<string, string>): Promise<void> {
@@ -88,7 +93,6 @@ export class TreeMirror {
         const kept = await this.#keep(path, stats, version);
         version = kept.path;
         if (!unseen.has(name) || !before.has(`${name}/${version}`)) fs.linkSync(kept.path, clear(name));
-        if (this.#isFinal) this.#addToList(path);
       } else {
         if (!isCurrent || this.#wasPartial) this.#addToList(path);
         if (stats.isDirectory()) {
@@ -121,8 +125,20 @@ export class TreeMirror {
   /** Starts the update of a kept file, if it needs one. */
   async #keep(path: string, stats: fs.BigIntStats, version: string): Promise<KeptFile> {
     const id = `${stats.dev}-${stats.ino}`;
-    const kept = this.#kept.get(id) ?? new KeptFile(`${this.#spec.to}/kept/${id}`);
-    const isCurrent = kept.pass === this.#pass || (version !== uncertain && kept.version === version);
+    let kept = this.#kept.get(id);
+    if (kept?.pass === this.#pass) return kept;
+    const isCurrent = version !== uncertain && kept?.version === version;
+    // cp cannot remove an extended attribute.
+    if (!kept || (kept.hasAttributes && !isCurrent)) {
+      if (kept) fs.unlinkSync(kept.path);
+      kept = new KeptFile(`${this.#spec.to}/kept/${id}-${this.#pass}`);
+    }
+    // A volume can have too many files of medium size for the final pass.
+    const isEarly = !this.#kept.has(id) && version !== uncertain && stats.size < segmentBytes;
+    if (kept.hasAttributes ? this.#wasPartial : this.#isFinal || isEarly) {
+      fs.appendFileSync(`${this.#spec.to}/kept-list`, `${path}\0`, "latin1");
+      kept.hasAttributes = true;
+    }
     kept.pass = this.#pass;
     this.#kept.set(id, kept);
     const file = isCurrent ? undefined : this.#open(path, stats);
@@ -156,15 +172,21 @@ export class TreeMirror {
     return undefined;
   }
 
-  #runRsync(): void {
-    const { from, to } = this.#spec;
-    const args = [...rsyncArgs, ...(this.#isFinal ? [] : ["--ignore-missing-args"]), "--files-from=-", `${from}/`, `${to}/`];
-    const list = fs.openSync(`${to}/list`, "r");
-    const { status } = spawnSync("rsync", args, { stdio: [list, "ignore", this.#isFinal ? "inherit" : "ignore"] });
-    fs.closeSync(list);
+  async #runRsync(): Promise<void> {
+    const args = [...rsyncArgs, ...(this.#isFinal ? [] : ["--ignore-missing-args"]), "--files-from=-", "./", `${this.#spec.to}/`];
+    const status = await this.#run("rsync", args, "list");
     this.#wasPartial = status !== 0 && status !== rsyncCodes.vanished;
     if (status === rsyncCodes.writeFailed) throw new Error("rsync cannot write the copy. Check the disk and its free space");
-    if (status !== 0 && this.#isFinal) throw new Error(`rsync exited with status ${status}`);
+  }
+
+  /** Runs a program on a list of paths. Only in the final pass is every failure an error. */
+  async #run(program: string, args: readonly string[], listName: string): Promise<number | null> {
+    const list = fs.openSync(`${this.#spec.to}/${listName}`, "a+");
+    const child = spawn(program, args, { cwd: this.#spec.from, stdio: [list, "ignore", this.#isFinal ? "inherit" : "ignore"] });
+    fs.closeSync(list);
+    const [status] = (await once(child, "exit")) as [number | null];
+    if (status !== 0 && this.#isFinal) throw new Error(`${program} exited with status ${status}`);
+    return status;
   }
 
   #unlessRaced<T>(read: () => T): T | undefined {
