@@ -28,7 +28,7 @@ async function startStore(isLeading: (server: FakeZooKeeper) => boolean = () => 
     Object.fromEntries(
       [...(await readZkSnapshot({ address, maxDelayMs }))].map(([key, value]) => [key, Buffer.from(value).toString("latin1")]),
     );
-  return { server, sessions, store, snapshot };
+  return { address, server, sessions, store, snapshot };
 }
 
 test("a snapshot contains whole commits while the leader creates, changes and deletes keys", async () => {
@@ -63,6 +63,28 @@ test("a snapshot contains whole commits while the leader creates, changes and de
   writing.abort();
   await writer;
   expect(committed).toBeGreaterThan(4);
+});
+
+test("a leader that never stops writing pauses for a snapshot", async () => {
+  const { address, store } = await startStore();
+  const [writing, { getData }] = [new AbortController(), ZooKeeper.prototype];
+  let round = 0;
+  const commit = (): Promise<void> =>
+    store.commit([put(`only-${round}`, undefined), put("last", ++round), put(`only-${round}`, 1)]);
+  await commit();
+  const writer = (async () => {
+    while (!writing.signal.aborted) await commit();
+  })();
+  onTestFinished(() => void vi.restoreAllMocks());
+  // The reader is further from the server than the leader.
+  vi.spyOn(ZooKeeper.prototype, "getData").mockImplementation(async function (...args) {
+    const node = await getData.apply(this, args);
+    for (let i = 0; i < 8 && args[0].endsWith("/last"); i++) await this.sync();
+    return node;
+  });
+  const found = await readZkSnapshot({ address, timeoutMs: 15_000, pauseAfterMs: 50 }).finally(() => writing.abort());
+  await writer;
+  expect([...found.keys()].sort()).toEqual(["last", `only-${String(Buffer.from(found.get("last") ?? []))}`]);
 });
 
 test("a snapshot that cannot keep up with the leader waits for a pause instead of listing the keys again and again", async () => {
