@@ -1,7 +1,7 @@
 import { type Acl, creatorAcl, permission, type ZooKeeper } from "@mesolite/zookeeper";
 import { type FencedWriter, isCausedBy } from "./fenced-writer.ts";
 import { pooled } from "./pooled.ts";
-import { writesPath, zkStoreNames } from "./store-layout.ts";
+import { pausePath, writesPath, zkStoreNames } from "./store-layout.ts";
 
 /**
  * Removes `world:anyone` from the ACLs of a store's nodes. Earlier releases, and leaders without a password, created nodes with
@@ -20,6 +20,7 @@ export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root:
       if (acl.some(isPublic)) await writer.retry(() => client.setAcl(path, withoutPublic(acl)));
       return stat.numChildren;
     } catch (error) {
+      if (path === pausePath(root)) return 0; // It is empty, and vanishes with its reader.
       if (!isCausedBy(error, "NoAuth")) throw error;
       denied.push(path);
       return (await writer.retry(() => client.exists(path)))?.numChildren ?? 0;

@@ -87,6 +87,13 @@ test("a leader that never stops writing pauses for a snapshot", async () => {
   expect([...found.keys()].sort()).toEqual(["last", `only-${String(Buffer.from(found.get("last") ?? []))}`]);
 });
 
+test("a reader that hangs during its pause does not stop the leader", async () => {
+  const { sessions, store, snapshot } = await startStore();
+  await sessions.client.create(`${root}/writes/pause`, undefined, { mode: "ephemeral" });
+  for (const round of [1, 2, 3]) await store.commit([put("key", round)]);
+  expect(await snapshot()).toEqual({ key: "3" });
+});
+
 test("a snapshot that cannot keep up with the leader waits for a pause instead of listing the keys again and again", async () => {
   const { store, snapshot } = await startStore();
   const keys = Array.from({ length: 40 }, (_, i) => `key-${i}`);
@@ -97,7 +104,7 @@ test("a snapshot that cannot keep up with the leader waits for a pause instead o
   // The leader invalidates the lists as fast as they are read, until the reader asks whether it still writes.
   vi.spyOn(ZooKeeper.prototype, "getChildren").mockImplementation(async function (...args) {
     const names = await getChildren.apply(this, args);
-    if (++lists < 3_000 && lists % 16 === 0 && stats.mock.calls.length === 0) {
+    if (++lists < 3_000 && lists % 16 === 0 && !stats.mock.calls.some(([path]) => path.endsWith("/writes"))) {
       const value = ++commits % 2 === 1 ? 1 : undefined;
       await (writing = writing.then(() => store.commit(keys.map((key) => put(key, value)))));
       await this.sync();

@@ -6,8 +6,9 @@ import { describeError, isTransient } from "./errors.ts";
 import { decodeIntent } from "./intent.ts";
 import { pooled } from "./pooled.ts";
 import { withRetry } from "./retry.ts";
-import { bucketNames, intentPath, keyOf, writesPath } from "./store-layout.ts";
+import { bucketNames, intentPath, keyOf, pausePath, writesPath } from "./store-layout.ts";
 import { decodeValue, hasParts } from "./stored-value.ts";
+import { maxPauseMs } from "./write-pause.ts";
 import type { ZkSecurity } from "./zk-sessions.ts";
 
 export interface ZkSnapshotOptions {
@@ -18,6 +19,8 @@ export interface ZkSnapshotOptions {
   readonly timeoutMs?: number;
   /** How long to wait first for a pause in the writes to a large store, because copying it slows them down. Default 0. */
   readonly maxDelayMs?: number;
+  /** How long to follow the changes before asking the leader for a pause, and the time between pauses. Default 8,000. */
+  readonly pauseAfterMs?: number;
 }
 
 const connectTimeoutMs = 10_000;
@@ -38,7 +41,7 @@ const lullMs = 3_000;
 const minKeysOfLargeStore = 10_000;
 
 /**
- * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
+ * Reads a store as it was between two commits, while its leader keeps writing. It changes no value, and includes every commit that
  * was acknowledged before the call. The result is empty if the store does not exist.
  * @throws StoreError
  */
@@ -53,7 +56,7 @@ export async function readZkSnapshot(options: ZkSnapshotOptions): Promise<Readon
     await client.connected(connectTimeoutMs);
     await withRetry(() => client.sync("/"), connectTimeoutMs);
     if (options.maxDelayMs && (await mirror.isLarge())) await mirror.awaitLull(performance.now() + options.maxDelayMs);
-    await mirror.catchUp(options.timeoutMs ?? 120_000);
+    await mirror.catchUp(options.timeoutMs ?? 120_000, options.pauseAfterMs ?? 8_000);
   } catch (error) {
     if (error instanceof StoreError) throw error;
     const message = describeError(`cannot read ${root}`, error, address.value.credentials?.replace(/:.*$/s, ""));
@@ -78,6 +81,7 @@ class StoreMirror {
   readonly #children = new Map<string, readonly string[]>();
   readonly #staleData = new Set<string>();
   readonly #staleChildren = new Set<string>();
+  #hasPauseNode = false;
 
   constructor(client: ZooKeeper, root: string) {
     this.#client = client;
@@ -87,22 +91,31 @@ class StoreMirror {
     this.#staleChildren.add(root);
   }
 
-  async catchUp(timeoutMs: number): Promise<void> {
+  async catchUp(timeoutMs: number, pauseAfterMs: number): Promise<void> {
     const deadlineMs = performance.now() + timeoutMs;
     let [repeatedLists, repeatingMs] = [0, 0];
+    let [pauseAtMs, pausedUntilMs] = [performance.now() + pauseAfterMs, 0];
     while (this.#staleData.size + this.#staleChildren.size > 0) {
       if (performance.now() > deadlineMs)
         throw new StoreError(
           "unavailable",
           `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
         );
-      if (repeatedLists >= maxRepeatedLists) {
-        await this.awaitLull(Math.min(deadlineMs, performance.now() + restFactor * repeatingMs));
+      if (performance.now() >= pauseAtMs) {
+        await this.#requestPause();
+        pausedUntilMs = performance.now() + maxPauseMs;
+        pauseAtMs = pausedUntilMs + pauseAfterMs;
+      }
+      if (repeatedLists >= maxRepeatedLists && performance.now() > pausedUntilMs) {
+        // The rest ends early enough to read its backlog before the pause.
+        await this.awaitLull(Math.min(deadlineMs, pauseAtMs - maxPauseMs, performance.now() + restFactor * repeatingMs));
         [repeatedLists, repeatingMs] = [0, 0];
       }
       // Lists are large, and would be stale again before a backlog of nodes has been read.
       const lists = this.#staleData.size > nodesPerRound ? [] : take(this.#staleChildren, childListsPerRound);
       const [repeated, startMs] = [lists.filter((path) => this.#children.has(path)).length, performance.now()];
+      const isFirstPass = lists.some((path) => this.#buckets.has(path) && !this.#children.has(path));
+      if (isFirstPass) pauseAtMs = Math.max(pauseAtMs, startMs + pauseAfterMs);
       const reads = [
         ...lists.map((path) => () => this.#readChildren(path)),
         ...take(this.#staleData, nodesPerRound).map((path) => () => this.#readData(path)),
@@ -121,6 +134,16 @@ class StoreMirror {
       // Node.js keeps reading a socket for as long as it has data, so requests that are sent from here could extend the same turn.
       if (this.#staleData.size >= nodesPerRound) await setImmediate();
     }
+  }
+
+  /** It fails if another reader has asked, or if this one may not write. The copy is consistent in any case. */
+  async #requestPause(): Promise<void> {
+    const path = pausePath(this.#root);
+    if (this.#hasPauseNode) await this.#client.delete(path).catch(() => {});
+    this.#hasPauseNode = await this.#client.create(path, undefined, { mode: "ephemeral" }).then(
+      () => true,
+      () => false,
+    );
   }
 
   async isLarge(): Promise<boolean> {

@@ -3,6 +3,7 @@
  * - `<00…ff>/<key>`: one node per key, hashed into 256 buckets so that no child list approaches the server's 1 MB limit.
  *   A value that is too large for one node is split across the children `0`, `1`, …
  * - `writes`: the last writer and its write count. The version of this node orders all writes.
+ * - `writes/pause`: an ephemeral node with which a reader asks the writer for a pause.
  * - `intent`: a copy of a commit that is too large for one multi, in the children `0`, `1`, …, while it is being applied.
  */
 export const bucketNames: readonly string[] = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, "0"));
@@ -28,6 +29,7 @@ export const maxPartBytes = 800_000;
 export const changeOverheadBytes = 160;
 
 export const writesPath = (root: string): string => `${root}/writes`;
+export const pausePath = (root: string): string => `${writesPath(root)}/pause`;
 export const intentPath = (root: string): string => `${root}/intent`;
 
 /**

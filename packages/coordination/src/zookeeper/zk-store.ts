@@ -15,6 +15,7 @@ import {
 import { pooled } from "./pooled.ts";
 import { createLayout, readBuckets, readParts } from "./read-store.ts";
 import { intentPath, maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
+import { WritePause } from "./write-pause.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 export interface ZkStoreOptions {
@@ -72,6 +73,7 @@ const maxConflicts = 3;
 class ZkStore implements Store {
   readonly #deps: StoreDeps;
   readonly #intent: string;
+  readonly #pause: WritePause;
   readonly #known: KnownNodes = new Map();
   #queue: Pending[] = [];
   #flushing: Promise<void> | undefined;
@@ -85,6 +87,7 @@ class ZkStore implements Store {
   constructor(parts: StoreDeps) {
     this.#deps = parts;
     this.#intent = intentPath(parts.root);
+    this.#pause = new WritePause(parts.client, parts.root);
   }
 
   async load(): Promise<ReadonlyMap<string, Uint8Array>> {
@@ -133,6 +136,7 @@ class ZkStore implements Store {
     // Yield once, so that commits made in the same tick share a multi.
     await Promise.resolve();
     while (this.#queue.length > 0) {
+      await this.#pause.current();
       const batch: Pending[] = [];
       try {
         await this.#takeBatch(batch);
