@@ -1,6 +1,7 @@
 // @module-tag slow
 // Images and project files in a real restic repository.
 import { hash } from "node:crypto";
+import { mkdirSync, rmSync } from "node:fs";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
@@ -9,6 +10,7 @@ import { ArtifactStore } from "../../packages/marathon-server/src/artifacts/arti
 import { Catalog } from "../../packages/marathon-server/src/artifacts/catalog.ts";
 import { LocalReplica } from "../../packages/marathon-server/src/artifacts/local-replica.ts";
 import { ContentBackup, expiredContent } from "../../packages/marathon-server/src/backup/content-backup.ts";
+import type { RepositoryCheck } from "../../packages/marathon/src/model/repository-check.ts";
 import { silentLog } from "../../packages/runtime/src/index.ts";
 import { listSnapshots, runRestic } from "../../packages/service/src/index.ts";
 import { need } from "../support/needs.ts";
@@ -22,6 +24,7 @@ test("a new master gets the content of an earlier release from the repository", 
   await runRestic(repository, ["init"]);
   const catalog = new Catalog(async () => {});
   const pathOf = (layer: string): string => layerPath("/shop", hash("sha256", layer));
+  let check: RepositoryCheck | undefined;
   const master = (name: string) => {
     const replicas = { local: new LocalReplica(`${dir}/${name}`, () => name, silentLog), peers: () => [] };
     const store = new ArtifactStore({
@@ -34,16 +37,29 @@ test("a new master gets the content of an earlier release from the repository", 
     const backup = new ContentBackup(store, `${dir}/${name}`);
     const sync = (...layers: string[]): Promise<void> => {
       store.currentBlobs = new Set(layers.map(pathOf));
-      return backup.sync(repository, "cluster", {});
+      return backup.sync(repository, { id: "cluster", check, approve: (tags) => tags }, {});
     };
-    return { store, sync };
+    return { store, sync, backup };
   };
   const [lost, next, layers] = [master("lost"), master("next"), ["base", "one", "two"]];
   for (const layer of layers) await lost.store.save({ path: pathOf(layer), data: Readable.from([gzipSync(layer)]) });
   for (const layer of ["one", "two", "two"]) await lost.sync("base", layer);
   expect(await listSnapshots(repository)).toHaveLength(2);
+  const awaited: string[][] = [];
+  next.backup.onAwaitedChanged = () => void awaited.push(layers.filter((layer) => next.backup.awaited.has(pathOf(layer))));
+  await next.backup.findAwaited();
   await next.sync("base", "one");
+  expect(awaited).toEqual([layers, ["base", "one"], ["one"], []]);
   expect(await next.store.missingBlobs(layers.map(pathOf))).toEqual([pathOf("two")]);
+
+  rmSync(`${repository.location}/data`, { recursive: true });
+  mkdirSync(`${repository.location}/data`);
+  await expect(lost.sync(...layers)).rejects.toThrow(/is damaged: the pack \w+ is missing/);
+  await runRestic(repository, ["rebuild-index"]);
+  check = { location: repository.location, atMs: 0, damagedIds: (await listSnapshots(repository)).map(({ id }) => id) };
+  await lost.sync("base", "two");
+  await next.sync(...layers);
+  expect(await next.store.missingBlobs(layers.map(pathOf))).toEqual([]);
 });
 
 test("content expires with the cluster backups that need it", () => {

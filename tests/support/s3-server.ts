@@ -7,6 +7,8 @@ import { freePorts } from "./scratch.ts";
 import { testPem } from "./test-certificates.ts";
 
 const [accessKey, secretKey] = ["test-access-key", "test-secret-key"];
+/** They may do only what the bucket's policy allows. */
+export const agentCredentials = { accessKey: "agent-access-key", secretKey: "agent-secret-key" };
 
 interface Options {
   /** The network of a test machine, as in `machine.host`. The default is loopback. */
@@ -23,7 +25,10 @@ export async function startS3Server(
   { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls, name: hostName = ip }: Options = {},
 ) {
   mkdirSync(dir, { recursive: true });
-  const identities = [{ name: "test", credentials: [{ accessKey, secretKey }], actions: ["Admin", "Read", "Write", "List"] }];
+  const identities = [
+    { name: "test", credentials: [{ accessKey, secretKey }], actions: ["Admin", "Read", "Write", "List"] },
+    { name: "agent", credentials: [agentCredentials] },
+  ];
   writeFileSync(join(dir, "s3.json"), JSON.stringify({ identities }));
   writeFileSync(join(dir, "s3.pem"), testPem([hostName]));
   const listeners = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);

@@ -15,7 +15,14 @@ it.each([
   "s3:http://u:p@127.0.0.1/b",
   "s3:127.0.0.1:70000/b",
   "sftp:-v:/x",
+  "rest:http://u:p@127.0.0.1/",
 ])("rejects the location %j", (location) => expect(resticCommand(at(location))).rejects.toThrow("must be s3:"));
+
+it("keeps the password of a REST server out of messages", async () => {
+  const url = "rest:http://me:sesame@127.0.0.1/";
+  expect(resticError(at("rest:http://127.0.0.1/"), `Fatal: create repository at ${url} failed`).message).not.toContain("sesame");
+  await expect(resticCommand(at(url))).rejects.toThrow(/^(?!.*sesame).*backup.rest_password/);
+});
 
 it("requires both S3 credentials", async () => {
   await expect(resticCommand(at("s3:http://127.0.0.1/b", { AWS_ACCESS_KEY_ID: "a" }))).rejects.toThrow("backup.s3_secret_key");

@@ -13,9 +13,17 @@ it("has Marathon's flags for the backup repository as backup.*", () => {
   expect(effectiveFlags(catalog, { flags: {} }, { values, overrides: {} })).toEqual(flags);
   expect(isSecret("backup.repository", "sftp://me@nas:2222//srv")).toBe(false);
   expect(catalog.resolve("marathon.backup_repository")).toEqual({ ok: true, value: "backup.repository" });
-  expect(["passphrase", "s3_access_key", "s3_secret_key", "ssh_key"].filter((name) => !isSecret(`backup.${name}`, "x"))).toEqual(
-    [],
-  );
+  expect(
+    [
+      "passphrase",
+      "s3_access_key",
+      "s3_secret_key",
+      "ssh_key",
+      "rest_password",
+      "prune_rest_password",
+      "prune_s3_secret_key",
+    ].filter((name) => !isSecret(`backup.${name}`, "x")),
+  ).toEqual([]);
 });
 
 it("the credentials of the DNS provider are secret", () => {

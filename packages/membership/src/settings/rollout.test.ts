@@ -61,6 +61,12 @@ test("a repeated request joins the rollout", () => {
   expect(started(state, { key, value: "new" })).toEqual(state);
 });
 
+test("only masters get the credentials for pruning", () => {
+  const state = completed(started(released, { key: "backup.prune_rest_password", value: "sesame" }));
+  const told = state.machines.filter((one) => JSON.stringify(machineSettingsOf(state, one)).includes("sesame"));
+  expect(new Set(told.map(({ role }) => role))).toEqual(new Set(["master"]));
+});
+
 test("an override follows the address of its machine", () => {
   const state = completed(started(released, { key: "proxy.admin_ip", value: "10.0.0.4", machineId: "id4" }));
   const moved = machineSettingsOf(state, { ...machine(4), ip: "10.0.1.4" });
