@@ -406,7 +406,33 @@ export const marathonFlags = [
   flag("backup_s3_access_key", "string", undefined, "Access key ID for an S3 backup repository"),
   flag("backup_s3_secret_key", "string", undefined, "Secret access key for an S3 backup repository"),
   flag("backup_s3_region", "string", undefined, "Region of an S3 backup repository, if the server requires one"),
-  flag("backup_ca_certificate", "content", undefined, "Certificate of the private CA of an S3 backup repository", {
+  flag("backup_rest_user", "string", undefined, "User name for a REST backup repository"),
+  flag("backup_rest_password", "string", undefined, "Password for a REST backup repository"),
+  flag(
+    "backup_prune_repository",
+    "string",
+    undefined,
+    "Another address of the backup repository, at which Marathon may delete. Agents do not get the --backup_prune_* values",
+  ),
+  flag("backup_prune_rest_user", "string", undefined, "User name with which Marathon deletes from a REST backup repository"),
+  flag("backup_prune_rest_password", "string", undefined, "Password of --backup_prune_rest_user"),
+  flag(
+    "backup_prune_s3_access_key",
+    "string",
+    undefined,
+    "Access key ID with which Marathon deletes from an S3 backup repository",
+  ),
+  flag("backup_prune_s3_secret_key", "string", undefined, "Secret access key of --backup_prune_s3_access_key"),
+  flag(
+    "backup_check_schedule",
+    "string",
+    "0 5 * * *",
+    "When a part of the backup repository is read and verified: a cron expression in UTC, or off",
+  ),
+  flag("backup_check_parts", "int", "30", "Number of checks that together read the whole backup repository", {
+    meaning: inRange(1, 256, "between 1 and 256"),
+  }),
+  flag("backup_ca_certificate", "content", undefined, "Certificate of the private CA of an S3 or REST backup repository", {
     meaning: matching(/-----BEGIN CERTIFICATE-----/, "a PEM certificate"),
   }),
   flag(

@@ -84,6 +84,8 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     secrets,
     acme: acmeOptionsFromFlags(flags, secrets !== undefined, new OptionalParts(dataDir, log)),
     repository: repositoryFromFlags(flags, zk === undefined ? dataDir : undefined, log),
+    repositoryCheck:
+      flags.backup_check_schedule === "off" ? undefined : { cron: flags.backup_check_schedule, parts: flags.backup_check_parts },
     latestRepository: reloadingRepository(flags, log),
     proxyTimeouts: {
       connectTimeoutMs: flags.leader_proxy_connection_timeout,

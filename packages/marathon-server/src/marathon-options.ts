@@ -67,6 +67,8 @@ export interface MarathonOptions {
   readonly acme?: AcmeOptions | undefined;
   /** The repository for backups of volumes. */
   readonly repository?: RepositorySettings | undefined;
+  /** Without it, the data in the repository is not read on a schedule. */
+  readonly repositoryCheck?: { readonly cron: string; readonly parts: number } | undefined;
   /** Takes precedence over `repository`. */
   readonly latestRepository?: Reloading<RepositorySettings | undefined> | undefined;
   /** Origins whose pages may call the API, or `*`. */

@@ -112,6 +112,7 @@ export class MarathonTerm implements Term {
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
   readonly #backups: RepositoryKeeper;
+  readonly #content: ContentBackup | undefined;
   readonly #transfers: TransferDriver;
   readonly #volumeWatch: VolumeWatch;
   readonly #notices: NoticeReporter;
@@ -201,12 +202,22 @@ export class MarathonTerm implements Term {
       feed: (event) => this.#feed(event),
     });
     // Only a cluster from `mesolite init`, which has peers, also saves the definitions that refer to the content.
-    const content = images && options.artifacts?.peers && new ContentBackup(images.artifacts, options.artifacts.directory);
-    this.#backups = new RepositoryKeeper({ options, content, state: () => this.#core.state, feed: (event) => this.#feed(event) });
+    this.#content =
+      images &&
+      options.repository &&
+      options.artifacts?.peers &&
+      new ContentBackup(images.artifacts, options.artifacts.directory);
+    this.#backups = new RepositoryKeeper({
+      options,
+      content: this.#content,
+      state: () => this.#core.state,
+      feed: (event) => this.#feed(event),
+    });
     this.#transfers = new TransferDriver({
       agentAddress,
       authorization,
       repository: () => this.#backups.repository(),
+      approveBackup: (tags) => this.#backups.approveBackup(tags),
       saveCluster: async (tags, signal) => {
         const warning = await saveCluster(this.#core.state, options.dataDir, tags, signal);
         await images?.collector.findCurrent();
@@ -277,7 +288,11 @@ export class MarathonTerm implements Term {
     const images =
       artifacts && (await ImageStore.open({ ...content, store: artifacts, secrets: parts.options.secrets, log }, recovered));
     const term = new MarathonTerm(parts, core, images);
-    if (images) images.catalog.onChanged = () => term.#feed({ kind: "imagesChanged", platforms: images.platforms() });
+    await term.#content?.findAwaited();
+    const restoring = (): Record<string, true> | undefined => images?.contentWith(term.#content?.awaited);
+    const onChanged = (): void => term.#feed({ kind: "imagesChanged", platforms: images?.platforms(), restoring: restoring() });
+    if (images) images.catalog.onChanged = onChanged;
+    if (term.#content) term.#content.onAwaitedChanged = onChanged;
     const { acls: file } = parts.options;
     term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
     term.#network?.start();
@@ -287,11 +302,16 @@ export class MarathonTerm implements Term {
       kind: "started",
       seed: nodeEnv().randomInt(2 ** 32),
       recovered,
-      config: { ...withSecretKeys(config, parts.options.secrets?.keyIds ?? []), imagePlatforms: images?.platforms() },
+      config: {
+        ...withSecretKeys(config, parts.options.secrets?.keyIds ?? []),
+        imagePlatforms: images?.platforms(),
+        restoringContent: restoring(),
+      },
     });
     await term.#runner.idleOrFull();
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
+    if (term.#content?.awaited.size) await images?.collector.findCurrent();
     term.#certificates.start();
     term.#reencryptor?.start();
     term.#missingAgents.start();

@@ -9,13 +9,29 @@ export { derivedFrom, type Reloading, reloadingFile, watchSetting } from "./auth
 export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export {
+  aboutPruning,
   archiveKeyId,
   openRepository,
+  pruneAccess,
+  pruneProblem,
+  pruneSettings,
   removeEarlierKeys,
   type RepositorySettings,
   repositorySettings,
 } from "./backup/open-repository.ts";
 export { parseRepositoryLocation, repositorySyntax } from "./backup/repository-location.ts";
+export {
+  checkRepository,
+  checkRunner,
+  completenessArgs,
+  type DamagedFiles,
+  damageText,
+  findLostFiles,
+  incompleteSnapshots,
+  rejectDamage,
+} from "./backup/find-damage.ts";
+export { repairRepository } from "./backup/repair-repository.ts";
+export { signatureOf, signedTags } from "./backup/snapshot-signatures.ts";
 export { ClusterBackupRequests } from "./backup/cluster-backup-requests.ts";
 export { watchRepository } from "./backup/watch-repository.ts";
 export { listSnapshots, type ResticSnapshot, runRestic } from "./backup/run-restic.ts";
@@ -77,7 +93,7 @@ export { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
 export { buildInfo } from "./release/build-info.ts";
 export { releasedFile } from "./release/released-file.ts";
 export { OptionalParts, optionalPartsDir, type PartRecord } from "./lifecycle/optional-parts.ts";
-export { type ResticCommand, resticCommand, ResticError, resticError } from "./restic.ts";
+export { type ResticCommand, resticCommand, ResticError, resticError, withoutLogins } from "./restic.ts";
 export { readSecretFile } from "./secrets/read-secret-file.ts";
 export { SecretBox } from "./secrets/secret-box.ts";
 export { loadOrCreateSecretKey, parseSecretKeys, reloadingSecretKey } from "./secrets/secret-key-file.ts";

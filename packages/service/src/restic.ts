@@ -6,7 +6,7 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { type BackupRepository, oneLine } from "@mesolite/base";
 import { bypassesProxy, endpointOf, environmentProxy, proxyTunnel } from "@mesolite/net/proxies";
-import { parseRepositoryLocation, type RepositoryLocation, repositorySyntax } from "./backup/repository-location.ts";
+import { invalidLocationText, parseRepositoryLocation, type RepositoryLocation } from "./backup/repository-location.ts";
 
 type ResticErrorCode =
   | "notInstalled"
@@ -15,6 +15,8 @@ type ResticErrorCode =
   | "denied"
   | "missing"
   | "wrongPassphrase"
+  | "tooManyKeys"
+  | "damaged"
   | "locked"
   | "full"
   | "failed";
@@ -59,16 +61,17 @@ const connectTimeoutSeconds = 8;
 export async function resticCommand(repository: BackupRepository, options: CommandOptions = {}): Promise<ResticCommand> {
   const { environment } = repository;
   const location = parseRepositoryLocation(repository.location);
-  if (!location) throw new ResticError("invalid", `The backup repository must be ${repositorySyntax}`);
+  if (!location) throw new ResticError("invalid", invalidLocationText(repository.location));
+  const isHttp = location.kind === "s3" || location.kind === "rest";
   const env = {
     ...matching(process.env, inheritedVariables),
     ...matching(environment, repositoryVariables),
     // restic understands fewer forms of `no_proxy`.
-    ...(location.kind === "s3" && bypassesProxy(s3Url(repository)) && { NO_PROXY: "*", no_proxy: "*" }),
-    RESTIC_REPOSITORY: repository.location,
+    ...(isHttp && bypassesProxy(serverUrl(repository)) && { NO_PROXY: "*", no_proxy: "*" }),
+    RESTIC_REPOSITORY: location.kind === "rest" ? withLogin(repository) : repository.location,
     RESTIC_PASSWORD: repository.passphrase,
   };
-  if (location.kind === "s3") await checkS3(repository, location);
+  if (isHttp) await checkServer(repository);
   if (location.kind === "directory" && !options.isNew)
     await stat(join(repository.location, "config")).catch((error: Error) => {
       throw resticError(repository, `unable to open config file: ${error.message}`);
@@ -84,8 +87,11 @@ export async function resticCommand(repository: BackupRepository, options: Comma
   try {
     const args = [options.cacheDir === undefined ? "--no-cache" : `--cache-dir=${options.cacheDir}`];
     const ca = environment["CA_CERTIFICATE"];
-    if (location.kind === "s3" && ca) args.push(`--cacert=${await file("ca.pem", ca)}`);
-    if (location.kind === "sftp") args.push(`--option=sftp.command=${await sshCommand(location, environment, file)}`);
+    if (isHttp && ca) args.push(`--cacert=${await file("ca.pem", ca)}`);
+    if (location.kind === "sftp") {
+      const quoted = (await sshOptions(location, environment, file)).map((option) => `'${option}'`);
+      args.push(`--option=sftp.command=ssh ${quoted.join(" ")} ${location.host} -s sftp`);
+    }
     return { args, env, close };
   } catch (error) {
     await close();
@@ -99,17 +105,24 @@ function matching(variables: Readonly<Record<string, string | undefined>>, names
   );
 }
 
-function s3Url(repository: BackupRepository): URL {
-  const url = repository.location.replace(/^s3:(https?:\/\/)?/, (_, scheme: string = "https://") => scheme);
+/** Before version 0.16, restic reads the login of a REST server only from the URL. */
+function withLogin({ location, environment: { REST_USER: user, REST_PASSWORD: password = "" } }: BackupRepository): string {
+  return user ? location.replace("://", `://${encodeURIComponent(user)}:${encodeURIComponent(password)}@`) : location;
+}
+
+/** For an S3 or a REST repository. */
+export function serverUrl(repository: BackupRepository): URL {
+  const url = repository.location.replace(/^\w+:(https?:\/\/)?/, (_, scheme: string = "https://") => scheme);
   if (!URL.canParse(url)) throw unreachableRepository(repository, "its host name is invalid");
   return new URL(url);
 }
 
-export async function checkS3(repository: BackupRepository, { host, port }: { host: string; port: number }): Promise<void> {
+export async function checkServer(repository: BackupRepository): Promise<void> {
+  const { location, environment } = repository;
   // Without both, restic would request the machine's own credentials from the cloud's metadata service.
-  if (!repository.environment["AWS_ACCESS_KEY_ID"] || !repository.environment["AWS_SECRET_ACCESS_KEY"])
+  if (location.startsWith("s3:") && !(environment["AWS_ACCESS_KEY_ID"] && environment["AWS_SECRET_ACCESS_KEY"]))
     throw new ResticError("invalid", "An S3 repository needs backup.s3_access_key and backup.s3_secret_key");
-  const [url, signal] = [s3Url(repository), AbortSignal.timeout(connectTimeoutSeconds * 1_000)];
+  const [url, signal] = [serverUrl(repository), AbortSignal.timeout(connectTimeoutSeconds * 1_000)];
   const variables = bypassesProxy(url)
     ? {}
     : matching(process.env, url.protocol === "https:" ? /^HTTPS_PROXY$/i : /^HTTP_PROXY$/i);
@@ -123,7 +136,7 @@ export async function checkS3(repository: BackupRepository, { host, port }: { ho
         if (proxyStatus !== 403) throw unreachableRepository(repository, message);
       },
     );
-  const socket = connect(proxy ? endpointOf(proxy) : { host, port });
+  const socket = connect(endpointOf(proxy ?? url));
   try {
     await once(socket, "connect", { signal });
   } catch (error) {
@@ -135,11 +148,11 @@ export async function checkS3(repository: BackupRepository, { host, port }: { ho
 }
 
 /** Without a key or a host key, ssh uses those of the daemon's user. It never accepts an unknown host. */
-async function sshCommand(
-  { host, port, user }: Extract<RepositoryLocation, { kind: "sftp" }>,
+export async function sshOptions(
+  { port, user }: Extract<RepositoryLocation, { kind: "sftp" }>,
   { SSH_KEY: key, SSH_HOST_KEY: hostKey }: BackupRepository["environment"],
   file: (name: string, content: string) => Promise<string>,
-): Promise<string> {
+): Promise<readonly string[]> {
   const options = [
     "BatchMode=yes",
     "StrictHostKeyChecking=yes",
@@ -153,16 +166,25 @@ async function sshCommand(
   }
   if (port !== undefined) options.push(`Port=${port}`);
   if (user !== undefined) options.push(`User=${user}`);
-  return `ssh ${options.map((option) => `'-o${option}'`).join(" ")} ${host} -s sftp`;
+  return options.map((option) => `-o${option}`);
 }
 
 export function unreachableRepository({ location }: BackupRepository, reason: string): ResticError {
   return new ResticError("unreachable", `Cannot reach the backup repository ${location} from ${hostname()}: ${reason}`);
 }
 
+export function damagedRepository({ location }: BackupRepository, reason: string): ResticError {
+  return new ResticError("damaged", `The backup repository ${location} is damaged: ${reason}`);
+}
+
+/** restic quotes the URL of a REST server with its login. */
+export function withoutLogins(output: string): string {
+  return output.replaceAll(/(?<=https?:\/\/)[^\s/]*@/g, "");
+}
+
 /** @param output restic's standard error, or the message of the failure to start it */
 export function resticError(repository: BackupRepository, output: string): ResticError {
-  const lines = output
+  const lines = withoutLogins(output)
     .split("\n")
     .filter((line) => /^\S/.test(line) && !/^(github\.com|golang\.org|main\.|runtime\.)/.test(line));
   const find = (pattern: RegExp): string | undefined => lines.find((line) => pattern.test(line));
@@ -175,6 +197,7 @@ export function resticError(repository: BackupRepository, output: string): Resti
     return new ResticError("notInstalled", `ssh is not installed on ${hostname()}. Run there: sudo apt install openssh-client`);
   if (find(/wrong password|no key found/))
     return new ResticError("wrongPassphrase", `The passphrase of the ${name} is wrong. Check backup.passphrase`);
+  if (find(/maximum number of keys/)) return new ResticError("tooManyKeys", `The ${name} has more keys than restic tries`);
   const lock = find(/already locked/);
   if (lock) return new ResticError("locked", `The ${name} is in use: ${brief(lock)}`);
   const full = find(/no space left|quota ?exceeded|storage ?full/i);
@@ -188,9 +211,13 @@ export function resticError(repository: BackupRepository, output: string): Resti
       "denied",
       `The certificate of the ${name} is not trusted: ${brief(certificate)}. For a private CA, set backup.ca_certificate`,
     );
+  if (repository.location.startsWith("rest:") && find(/401 Unauthorized|403 Forbidden/))
+    return new ResticError("denied", `The ${name} denied access. Check backup.rest_user and backup.rest_password`);
   if (find(/Access Denied|access key ID|signature we calculated|403 Forbidden/i))
     return new ResticError("denied", `The ${name} denied access. Check backup.s3_access_key and backup.s3_secret_key`);
-  const network = find(/dial tcp|connection (refused|reset|lost|timed out)|i\/o timeout|ssh: connect to|resolve hostname/i);
+  const network =
+    find(/dial tcp|connection (refused|reset|lost|timed out)|(i\/o|handshake) timeout|ssh: connect to|resolve hostname/i) ??
+    find(/unable to start the sftp session/);
   if (network) return unreachableRepository(repository, brief(network));
   if (find(/unable to open config file.*(no such file|does not exist)/i)) {
     const hint = repository.location.startsWith("/")
@@ -198,5 +225,9 @@ export function resticError(repository: BackupRepository, output: string): Resti
       : "";
     return new ResticError("missing", `The ${name} does not exist${hint}`);
   }
+  const damage = find(
+    /invalid data returned|verification failed|not found in (repository|index)|blob <\S+> not found|Unknown blob|(Load|ReadFull)\(<data.*(no such file|not exist|unexpected EOF|too short)/,
+  );
+  if (damage) return damagedRepository(repository, brief(damage));
   return new ResticError("failed", `restic failed with the ${name}: ${brief(find(/^Fatal/) ?? lines.at(-1) ?? "no output")}`);
 }

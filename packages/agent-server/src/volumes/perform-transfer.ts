@@ -4,7 +4,7 @@ import { errorMessage, type Transfer, type TransferRequest, unreachable, type Vo
 import type { HttpRequest } from "@mesolite/net";
 import { exportArchive } from "./archive/export-archive.ts";
 import { importArchive } from "./archive/import-archive.ts";
-import { backupVolumes } from "./backup/backup-volumes.ts";
+import { restorableBackup } from "./backup/restorable-backup.ts";
 import { sendFromBackup, verifyBackup } from "./backup/read-backup.ts";
 import { restoreInto, restoreVolumes } from "./backup/restore-volumes.ts";
 import { withStableView } from "./backup/stable-view.ts";
@@ -48,7 +48,7 @@ export async function performTransfer(
       return fill(() => copyVolumes(transfer, isLocal ? undefined : source, parts.guard, context));
     }
     case "backup":
-      return backupVolumes(transfer, repository!, context);
+      return restorableBackup(transfer, repository!, context);
     case "restore":
       return fill(() => restoreVolumes(transfer, repository!, context));
     case "import":

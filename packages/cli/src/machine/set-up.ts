@@ -152,7 +152,7 @@ function backupFile(file: string, options: InitOptions): BackupFile {
 
 /** Returns undefined if the source is a file. */
 function backupRepository(source: string, options: InitOptions): BackupFile | undefined {
-  const [isRemote, directory] = [/^(s3|sftp):/.test(source), source.replace(/#[\da-f]+$/, "")];
+  const [isRemote, directory] = [/^(s3|rest|sftp):/.test(source), source.replace(/#[\da-f]+$/, "")];
   if (!isRemote && !(existsSync(directory) && statSync(directory).isDirectory())) return undefined;
   const path = isRemote ? source : resolve(source);
   return {

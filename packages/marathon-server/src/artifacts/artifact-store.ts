@@ -54,8 +54,6 @@ export class ArtifactStore {
   readonly leases = new Leases();
   /** The paths of the blobs that the current definitions need, as of the last collection. */
   currentBlobs: ReadonlySet<string> = new Set();
-  /** Why the backup repository may lack those blobs. */
-  backupProblem: string | undefined;
   /** Removes something dispensable from the group of a `StoreFull`. Returns false if there is nothing. */
   makeSpace: ((group: string) => Promise<boolean>) | undefined;
   readonly #parts: ArtifactStoreParts;

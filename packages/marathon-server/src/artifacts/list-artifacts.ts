@@ -46,7 +46,7 @@ export async function listArtifacts(
 
 /** Names no file, because every user may see the result. */
 function healthOf(
-  { catalog, limits, currentBlobs, backupProblem }: ArtifactStore,
+  { catalog, limits, currentBlobs }: ArtifactStore,
   states: readonly ReplicaState[],
 ): Pick<ArtifactList, "replicas" | "warnings"> {
   const tallies = states.map((state) => ({ state, missingFiles: 0, onlyCopies: 0 }));
@@ -78,8 +78,6 @@ function healthOf(
     warnings.unshift(
       `No available master has ${lostBlobs} of the image layers and project files that are in use. Run \`mesolite apply\` or \`mesolite image push\` again`,
     );
-  if (backupProblem !== undefined)
-    warnings.push("The backup repository may lack current images and project files. Marathon's log has the reason");
   const found = catalog.groups.get(lostAndFound)?.files ?? 0;
   if (found > 0)
     warnings.push(

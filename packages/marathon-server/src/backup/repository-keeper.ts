@@ -2,31 +2,32 @@ import { hostname as localHostname } from "node:os";
 import { join } from "node:path";
 import type { BackupRepository } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
-import { appsPerSlice, type MarathonState, type Sliced } from "@mesolite/marathon";
-import {
-  type BackupsCheckedEvent,
-  expiredClusterBackups,
-  expiredVolumeBackups,
-  repositoryProblem,
-  type SavedBackup,
-  savedBackupOf,
-  tagValues,
-} from "@mesolite/marathon/volume-backups";
+import { type MarathonState, usesRepository } from "@mesolite/marathon";
+import { type BackupsCheckedEvent, repositoryProblem, tagValues } from "@mesolite/marathon/volume-backups";
 import type { Log } from "@mesolite/runtime";
 import {
+  aboutPruning,
   archiveKeyId,
+  type DamagedFiles,
   listSnapshots,
   openRepository,
+  pruneAccess,
+  rejectDamage,
   removeEarlierKeys,
+  repairRepository,
   type RepositorySettings,
   ResticError,
+  resticError,
   type ResticSnapshot,
   runRestic,
+  signedTags,
 } from "@mesolite/service";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { AbandonedLock } from "./abandoned-lock.ts";
-import { type ContentBackup, expiredContent } from "./content-backup.ts";
+import type { ContentBackup } from "./content-backup.ts";
+import { expiredSnapshots, volumeBackupsIn } from "./expired-snapshots.ts";
+import { corruptFiles, RepositoryChecker } from "./repository-checker.ts";
 
 const checkIntervalMs = 3_000;
 /** The repository is also read after backups, but at most every `minListIntervalMs`, which is also the delay after a failure. */
@@ -37,19 +38,21 @@ const pruneIntervalMs = 6 * 3_600_000;
 const pruneTimeoutMs = 2 * 3_600_000;
 /** Backups matter more than their deletion, so the schedule waits for an idle repository only in this part of each hour. */
 const holdMs = 900_000;
-/** No backup that is still running needs a first pass of this age. */
-const unfinishedAgeMs = 86_400_000;
+/** A deletion that the server rejects locks the repository while restic retries it. */
+const deniedDelayMs = 3_600_000;
 /** Far below the kernel's limit for a command line. */
 const maxForgotten = 1_000;
 
 interface Parts {
-  readonly options: Pick<MarathonOptions, "repository" | "latestRepository" | "dataDir"> & { readonly log: Log };
+  readonly options: Pick<MarathonOptions, "repository" | "latestRepository" | "repositoryCheck" | "dataDir"> & {
+    readonly log: Log;
+  };
   readonly content?: ContentBackup | undefined;
   readonly state: () => MarathonState;
   readonly feed: (event: BackupsCheckedEvent) => void;
 }
 
-/** Opens the backup repository for the leader, reports its content to the core, and deletes the backups that have expired. */
+/** Opens the backup repository for the leader, reports its content to the core, has it checked, and deletes expired backups. */
 export class RepositoryKeeper {
   readonly #parts: Parts;
   readonly #stopped = new AbortController();
@@ -66,10 +69,18 @@ export class RepositoryKeeper {
   #syncing: Promise<void> | undefined;
   #syncedAtMs = -Infinity;
   #contentProblem: string | undefined;
+  #checker: RepositoryChecker | undefined;
+  #isChecking = false;
+  /** When the last failed operation with the repository ended. */
+  #failedAtMs = 0;
+  #forged: readonly string[] = [];
+  #deniedAtMs = -Infinity;
   #isDeleting = false;
   #abandoned: AbandonedLock | undefined;
   #isWorking = false;
   #listed = { atMs: -Infinity, recorded: 0 };
+  /** Changes when a snapshot is added or removed. */
+  #listingKey = "";
   /** The last listing, until the retention has been applied to it. */
   #unchecked: readonly ResticSnapshot[] | undefined;
   #waitingSinceMs: number | undefined;
@@ -84,7 +95,9 @@ export class RepositoryKeeper {
   }
 
   start(): void {
-    if (!this.#parts.options.repository) return;
+    const [{ repository }, { check }] = [this.#parts.options, this.#parts.state().backups];
+    // No later check would clear the findings about a repository that was removed from the settings.
+    if (!repository) return check?.problem ? this.#report({ check: { location: "", atMs: 0, damagedIds: [] } }) : undefined;
     this.#timer = setInterval(() => void this.check(), checkIntervalMs).unref();
     void this.check();
   }
@@ -98,6 +111,13 @@ export class RepositoryKeeper {
   async repository(): Promise<BackupRepository> {
     await this.#cleaning;
     return this.#open();
+  }
+
+  /** Returns the tags to save a backup with. @throws ResticError if there is damage that the backup's own check cannot find */
+  approveBackup(tags: readonly string[]): readonly string[] {
+    const [settings, { check }] = [this.#currentSettings(), this.#parts.state().backups];
+    if (check?.location === settings.location) rejectDamage(settings, corruptFiles(check));
+    return signedTags(settings, tags, Date.now());
   }
 
   /** Saves the current images and project files. Call it only when `repository` may be called. @returns the problem, if any */
@@ -119,33 +139,75 @@ export class RepositoryKeeper {
     const isRotating = this.#earlier.length > 0 && performance.now() - this.#reloadedAtMs < listIntervalMs;
     const isOutdated =
       isRotating || recorded !== this.#listed.recorded || this.#problems.problem !== undefined || this.#abandoned !== undefined;
+    let checking: Promise<void> | undefined;
     try {
       if (performance.now() - this.#listed.atMs >= (isOutdated ? minListIntervalMs : listIntervalMs)) await this.#list(recorded);
-      else if (this.#unchecked) await this.#applyRetention(this.#unchecked);
+      else if (!this.#isChecking) {
+        if (this.#unchecked) await this.#applyRetention(this.#unchecked);
+        if (this.#problems.problem === undefined && !this.#abandoned) checking = this.#checkIfDue(await this.#open());
+      }
       if (this.#problems.problem === undefined && performance.now() - this.#syncedAtMs >= minListIntervalMs)
         void this.#syncContent();
     } catch (error) {
       this.#opened = this.#unchecked = this.#waitingSinceMs = undefined;
       this.#listed = { atMs: performance.now(), recorded };
       this.#setProblem("problem", error);
+      await this.#parts.content?.noteFailure();
       this.#report();
     }
     this.#isWorking = false;
+    await checking;
+  }
+
+  async #checkIfDue(repository: BackupRepository): Promise<void> {
+    const { options, state } = this.#parts;
+    const checker = (this.#checker ??= new RepositoryChecker(
+      {
+        options,
+        signal: this.#stopped.signal,
+        repair: (files) => this.#repair(files),
+        report: (check) => {
+          if (check.problem && check.problem !== state().backups.check?.problem && !this.#stopped.signal.aborted)
+            options.log.warn(check.problem);
+          this.#report({ check });
+        },
+      },
+      repository.location,
+      state().backups.check,
+    ));
+    let failedAtMs = 0;
+    for (const { kind, step, finishedAtMs = 0 } of state().volumeOperations.finished.values())
+      if (step === "failed" && usesRepository(kind)) failedAtMs = Math.max(failedAtMs, finishedAtMs);
+    if (failedAtMs > this.#failedAtMs) checker.request();
+    this.#failedAtMs = failedAtMs;
+    if (!checker.isDue) return;
+    this.#isChecking = true;
+    await checker.run(repository);
+    this.#isChecking = false;
+  }
+
+  /** New backups wait for the repair. One that is running makes it fail, with an error that is retried. */
+  async #repair(files: DamagedFiles): Promise<void> {
+    const options = { ...this.#restic, timeoutMs: pruneTimeoutMs };
+    const repairing = this.#delete(await this.#open(), (access) => repairRepository(access, files, options));
+    this.#cleaning = repairing.catch(() => {});
+    await repairing;
   }
 
   #syncContent(): Promise<void> {
     const { content, state, options } = this.#parts;
     const { frameworkId } = state();
     if (!content || frameworkId === undefined) return Promise.resolve();
+    const approve = (tags: readonly string[]): readonly string[] => this.approveBackup(tags);
     return (this.#syncing ??= this.repository()
-      .then((repository) => content.sync(repository, frameworkId, this.#restic))
+      .then((repository) => content.sync(repository, { id: frameworkId, check: state().backups.check, approve }, this.#restic))
       .then(
         () => undefined,
         ({ message }: Error) => `Cannot back up or restore images and project files: ${message}`,
       )
       .then((problem) => {
         if (problem && problem !== this.#contentProblem && !this.#stopped.signal.aborted) options.log.warn(problem);
-        content.report(problem);
+        if (problem && problem !== this.#contentProblem) this.#checker?.request();
         [this.#contentProblem, this.#syncing, this.#syncedAtMs] = [problem, undefined, performance.now()];
       }));
   }
@@ -161,10 +223,14 @@ export class RepositoryKeeper {
     this.#listed = { ...this.#listed, atMs: -Infinity };
   }
 
-  async #open(): Promise<BackupRepository> {
+  #currentSettings(): RepositorySettings {
     this.#reloadSettings();
-    const [settings, state] = [this.#settings, this.#parts.state()];
-    if (!settings) throw new Error(repositoryProblem(state));
+    if (!this.#settings) throw new Error(repositoryProblem(this.#parts.state()));
+    return this.#settings;
+  }
+
+  async #open(): Promise<BackupRepository> {
+    const [settings, state] = [this.#currentSettings(), this.#parts.state()];
     this.#opened ??= openRepository(settings, {
       ...this.#restic,
       mayCreate: state.backups.openedRepository !== settings.location,
@@ -181,7 +247,11 @@ export class RepositoryKeeper {
     this.#listed = { atMs: performance.now(), recorded };
     this.#unchecked = snapshots;
     this.#problems.problem = undefined;
-    this.#report({ backups, recorded });
+    const key = `${snapshots.length} ${snapshots[0]?.id}`;
+    // A new backup may have brought back the data of damaged ones.
+    if (key !== this.#listingKey && this.#parts.state().backups.check?.damagedIds.length) this.#checker?.request();
+    this.#listingKey = key;
+    this.#report({ listing: { backups, recorded } });
   }
 
   async #applyRetention(snapshots: readonly ResticSnapshot[]): Promise<void> {
@@ -191,17 +261,12 @@ export class RepositoryKeeper {
       if (await this.#abandoned.tryRemove(repository, this.#restic).catch(() => false)) this.#abandoned = undefined;
       return;
     }
-    const isLeftover = ({ hostname, tags, timeMs }: ResticSnapshot): boolean =>
-      hostname === "mesolite" && tags.join() === "unfinished" && nowMs - timeMs > unfinishedAgeMs;
-    const expired = [
-      ...(await inSlices(expiredVolumeBackups(state, nowMs))),
-      ...expiredClusterBackups(snapshots, state.frameworkId ?? "", nowMs),
-      ...expiredContent(snapshots, state.frameworkId ?? ""),
-      ...snapshots.filter(isLeftover).map(({ id }) => id),
-    ];
-    const isBusy = [...state.volumeOperations.active.values()].some(
-      ({ kind, order }) => order && (kind === "backup" || kind === "restore"),
-    );
+    const { expired, forged } = await inSlices(expiredSnapshots(state, snapshots, this.#currentSettings(), nowMs));
+    this.#forged = forged;
+    // Until a repair has finished, it is unknown which snapshots are intact.
+    if (performance.now() - this.#deniedAtMs < deniedDelayMs || state.backups.check?.damage?.isRepaired === false)
+      return void (this.#unchecked = this.#waitingSinceMs = undefined);
+    const isBusy = [...state.volumeOperations.active.values()].some(({ kind, order }) => order && usesRepository(kind));
     const hasWork = expired.length + this.#obsoletePassphrases(snapshots).length > 0;
     this.#waitingSinceMs = isBusy && hasWork ? (this.#waitingSinceMs ?? performance.now()) : undefined;
     if (isBusy || this.#syncing) return;
@@ -227,7 +292,9 @@ export class RepositoryKeeper {
       await this.#list(this.#parts.state().backups.recorded);
       this.#unchecked = undefined;
     }
-    if (this.#needsPrune && performance.now() - this.#prunedAtMs >= pruneIntervalMs) {
+    // restic refuses to prune while a snapshot lacks data.
+    const isDamaged = Boolean(this.#parts.state().backups.check?.damagedIds.length);
+    if (this.#needsPrune && !isDamaged && performance.now() - this.#prunedAtMs >= pruneIntervalMs) {
       await this.#runExclusive(repository, ["prune", "--quiet", "--max-repack-size=5G"], pruneTimeoutMs);
       this.#prunedAtMs = performance.now();
       this.#needsPrune = false;
@@ -251,10 +318,30 @@ export class RepositoryKeeper {
     this.#earlier = this.#earlier.filter((one) => !obsolete.includes(one));
   }
 
-  async #runExclusive(repository: BackupRepository, args: readonly string[], timeoutMs?: number): Promise<void> {
+  #runExclusive(repository: BackupRepository, args: readonly string[], timeoutMs?: number): Promise<void> {
+    return this.#delete(repository, async (access) => {
+      // Newer versions exit with status 0 although they could not delete a file.
+      let refusal: string | undefined;
+      const onLine = (line: string): void => void (/^Remove\(<(?!lock).* failed/.test(line) && (refusal = line));
+      await runRestic(access, args, { ...this.#restic, timeoutMs, onLine });
+      if (refusal !== undefined) throw resticError(access, refusal);
+    });
+  }
+
+  /** Runs work that takes the exclusive lock, with the access that may delete. */
+  async #delete(repository: BackupRepository, work: (access: BackupRepository) => Promise<void>): Promise<void> {
+    const settings = this.#currentSettings();
     this.#isDeleting = true;
     this.#report();
-    await runRestic(repository, args, { ...this.#restic, timeoutMs }).finally(() => (this.#isDeleting = false));
+    try {
+      await work(pruneAccess(settings, repository));
+    } catch (error) {
+      if (!(error instanceof ResticError) || error.code !== "denied") throw error;
+      this.#deniedAtMs = performance.now();
+      throw new ResticError(error.code, aboutPruning(error.message));
+    } finally {
+      this.#isDeleting = false;
+    }
   }
 
   #setProblem(kind: "problem" | "retentionProblem", error: unknown): void {
@@ -263,20 +350,15 @@ export class RepositoryKeeper {
     this.#problems[kind] = message;
   }
 
-  #report(listing?: BackupsCheckedEvent["listing"]): void {
+  #report(results?: Pick<BackupsCheckedEvent, "listing" | "check">): void {
+    const forgery =
+      this.#forged[0] &&
+      `The backup repository has snapshots that this cluster did not order, such as ${this.#forged[0].slice(0, 8)}. An agent may be compromised. Remove them with \`restic forget\``;
+    const warnings = [this.#problems.problem === undefined && this.#contentProblem, forgery].flatMap((text) => text || []);
     const waitedMs = performance.now() - (this.#waitingSinceMs ?? performance.now());
     const holdsSchedule = waitedMs % 3_600_000 > 3_600_000 - holdMs;
     const cleaner = this.#isDeleting ? localHostname() : this.#abandoned?.hostname;
     if (!this.#stopped.signal.aborted)
-      this.#parts.feed({ kind: "backupsChecked", listing, holdsSchedule, cleaner, ...this.#problems });
+      this.#parts.feed({ kind: "backupsChecked", ...results, warnings, holdsSchedule, cleaner, ...this.#problems });
   }
-}
-
-function* volumeBackupsIn(snapshots: readonly ResticSnapshot[]): Sliced<readonly SavedBackup[]> {
-  const backups: SavedBackup[] = [];
-  for (let at = 0; at < snapshots.length; at += appsPerSlice) {
-    backups.push(...snapshots.slice(at, at + appsPerSlice).flatMap((one) => savedBackupOf(one) ?? []));
-    yield appsPerSlice;
-  }
-  return backups;
 }

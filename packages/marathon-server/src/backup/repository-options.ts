@@ -8,6 +8,7 @@ import { type Log, readTextFile } from "@mesolite/runtime";
 import { replaceFileSync } from "@mesolite/runtime/replace-file";
 import {
   parseRepositoryLocation,
+  pruneProblem,
   type Reloading,
   reloadingFlag,
   type RepositorySettings,
@@ -28,14 +29,18 @@ export function repositoryFromFlags(
   log: Log,
 ): RepositorySettings | undefined {
   const invalid = (text: string): StartError => new StartError(`marathon: ${text}`, exitStatus.invalidFlag);
-  const problem = backupScheduleProblem(flags.backup_schedule, 0);
-  if (problem !== undefined) throw invalid(`--backup_schedule: ${problem}`);
+  for (const name of ["backup_schedule", "backup_check_schedule"] as const) {
+    const problem = backupScheduleProblem(flags[name], 0);
+    if (problem !== undefined) throw invalid(`--${name}: ${problem}`);
+  }
   const settings = repositorySettings((name) => flags[`backup_${name}`]);
   if (!settings) return undefined;
   const location = parseRepositoryLocation(settings.location);
   if (!location) throw invalid(`--backup_repository: expected ${repositorySyntax}`);
   if (location.kind === "s3" && !(flags.backup_s3_access_key && flags.backup_s3_secret_key))
     throw invalid("--backup_repository: an S3 repository needs --backup_s3_access_key and --backup_s3_secret_key");
+  const problem = pruneProblem(settings);
+  if (problem !== undefined) throw invalid(problem.replaceAll(" backup.", " --backup_"));
   if (settings.passphrase !== "") return settings;
   if (dataDir === undefined)
     throw invalid("--backup_repository needs --backup_passphrase=file://PATH, with the same content for all Marathons");

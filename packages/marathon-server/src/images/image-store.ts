@@ -68,6 +68,13 @@ export class ImageStore {
     return Object.fromEntries(this.catalog.list().map((image) => [image.id, platformsOf(image)]));
   }
 
+  /** Returns the paths of some blobs and the IDs of the images that contain them, or undefined if there are none. */
+  contentWith(paths: ReadonlySet<string> | undefined): Record<string, true> | undefined {
+    if (!paths?.size) return undefined;
+    const images = this.catalog.list().filter((image) => blobsOf(image).some((path) => paths.has(path)));
+    return Object.fromEntries([...paths, ...images.map(({ id }) => id)].map((key) => [key, true]));
+  }
+
   /** Whether the store has an image, or the blob with a path. It keeps the content long enough for the caller to use it. */
   has(content: StoredImageName | string): boolean {
     if (typeof content !== "string") return this.lease(content) !== undefined;

@@ -6,7 +6,15 @@ import { createHmac, randomBytes, subtle, type webcrypto } from "node:crypto";
 import type { BackupRepository } from "@mesolite/base";
 import { storeKeys } from "@mesolite/marathon";
 import { clusterBackupTag, tagValues } from "@mesolite/marathon/volume-backups";
-import { archiveKeyId, listSnapshots, type RepositorySettings, type ResticSnapshot, runRestic } from "@mesolite/service";
+import {
+  archiveKeyId,
+  listSnapshots,
+  type RepositorySettings,
+  ResticError,
+  type ResticSnapshot,
+  runRestic,
+  signedTags,
+} from "@mesolite/service";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { countDefinitions, decodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
@@ -52,11 +60,11 @@ export async function uploadBackup(
     ...(own !== undefined && { recovery: await encryptText(recovery, clusterBackupTag, own) }),
   };
   const retired = (keys.retired ?? []).map((one) => `retired-key=${archiveKeyId(recoveryPassphrase(one))}`);
-  const tags = [clusterBackupTag, ...retired, ...Object.entries(values).map((entry) => entry.join("="))].map(
-    (tag) => `--tag=${tag}`,
-  );
+  const described = [clusterBackupTag, ...retired, ...Object.entries(values).map((entry) => entry.join("="))];
+  const tags = signedTags(repository, described, Date.now()).map((tag) => `--tag=${tag}`);
   const args = ["backup", "--quiet", "--force", "--host=mesolite", "--stdin", `--stdin-filename=${fileName}`, ...tags];
-  await runRestic(repository, args, { ...options, input: Buffer.concat([iv, Buffer.from(encrypted)]) });
+  // The encrypted archive shares no pack with other backups. A restore needs only a readable index, whose damage a cache would hide.
+  await runRestic(repository, args, { ...options, cacheDir: undefined, input: Buffer.concat([iv, Buffer.from(encrypted)]) });
 }
 
 /**
@@ -89,7 +97,14 @@ export async function downloadBackup(repository: BackupRepository, id = ""): Pro
       "wrongPassphrase",
       `The cluster's keys have changed, and its latest backup, ${describe(latest)}, has another recovery passphrase. Use that passphrase, or accept an older state with ${describe(chosen)}`,
     );
-  return { archive: await readArchive(repository, chosen), recovery: chosen.recovery };
+  const archive = await readArchive(repository, chosen).catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+    const earlier = all.slice(all.findIndex((one) => one.id === chosen.id) + 1).filter((one) => isSameCluster(one, chosen));
+    const choices = earlier.slice(0, 3).map((one) => `--restore ${describe(one)}`);
+    const advice = choices.length === 0 ? "There is no earlier one" : `To use an earlier one, pass ${choices.join(", or ")}`;
+    throw new BackupError("invalidBackup", `${error.message}. ${advice}`);
+  });
+  return { archive, recovery: chosen.recovery };
 }
 
 function keyIdOf({ tags }: ResticSnapshot): string | undefined {
@@ -132,11 +147,15 @@ async function withRetiredKey(
 }
 
 async function readArchive(repository: BackupRepository, { id, recovery }: ReadableBackup): Promise<Uint8Array> {
-  const file = Buffer.from(await runRestic(repository, ["dump", "--no-lock", id, `/${fileName}`]));
+  const output = await runRestic(repository, ["dump", "--no-lock", id, `/${fileName}`]).catch((error: unknown) => {
+    if (!(error instanceof ResticError) || (error.code !== "damaged" && error.code !== "failed")) throw error;
+    const advice = "If only the index is damaged, `restic rebuild-index` repairs it";
+    throw new BackupError("invalidBackup", `The backup ${id.slice(0, 8)} cannot be read. ${error.message}. ${advice}`);
+  });
+  const file = Buffer.from(output);
   const algorithm = { name: "AES-GCM", iv: file.subarray(0, nonceBytes) };
   const archive = await subtle.decrypt(algorithm, await keyOf(recovery), file.subarray(nonceBytes)).catch(() => {
-    const advice = `Choose another from \`restic snapshots --tag ${clusterBackupTag}\`, as ${repository.location}#ID`;
-    throw new BackupError("invalidBackup", `The backup ${id.slice(0, 8)} is damaged. ${advice}`);
+    throw new BackupError("invalidBackup", `The backup ${id.slice(0, 8)} is damaged`);
   });
   return Buffer.from(archive);
 }

@@ -1,10 +1,20 @@
 /** The `backup.*` settings. They are flags of Marathon, and the member daemon uses them for the backups of the cluster. */
 import { execFile } from "node:child_process";
+import type { BackupRepository } from "@mesolite/base";
 import { resolveFileValue } from "@mesolite/base/flags";
 import { backupScheduleProblem } from "@mesolite/marathon/volume-backups";
 import { type ClusterState, type SettingEdit, settingsOf, type SettingValues } from "@mesolite/membership";
 import { readTextFile } from "@mesolite/runtime";
-import { openRepository, parseRepositoryLocation, type RepositorySettings, repositorySettings } from "@mesolite/service";
+import {
+  aboutPruning,
+  openRepository,
+  parseRepositoryLocation,
+  pruneAccess,
+  pruneProblem,
+  type RepositorySettings,
+  repositorySettings,
+  runRestic,
+} from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { type Catalog, namesFile } from "../settings/catalog.ts";
@@ -41,7 +51,7 @@ export async function checkBackupEdits(
   const edits = allEdits.filter(({ key }) => key.startsWith("backup."));
   for (const edit of edits) checkEdit(catalog, keys, edit);
   const edited = Object.fromEntries(edits.flatMap(({ key, value, machineId }) => (machineId ? [] : [[key, value] as const])));
-  if (Object.keys(edited).every((key) => /^backup\.(schedule|keep_)/.test(key))) return [];
+  if (Object.keys(edited).every((key) => /^backup\.(schedule|keep_|check_)/.test(key))) return [];
   const { values: before } = settingsOf(state);
   const values = Object.fromEntries(
     Object.entries({ ...before, ...edited }).flatMap(([key, value]) =>
@@ -53,12 +63,26 @@ export async function checkBackupEdits(
   const repository = repositoryOf(catalog, keys, values);
   if (!repository) return [];
   const unknownPassphrase = before["backup.passphrase"] === undefined ? "add" : "reject";
-  await openRepository(repository, { mayCreate: "backup.repository" in edited, unknownPassphrase }).catch((error: Error) => {
-    const lacksAccess = edits.length === 1 && "backup.repository" in edited && !repository.location.startsWith("/");
-    const hint = lacksAccess ? ". Give the repository and its credentials in one command, as KEY=VALUE KEY=VALUE" : "";
-    throw new ClusterError("invalidSetting", `${error.message}. No setting was changed${hint}`);
-  });
+  const opened = await openRepository(repository, { mayCreate: "backup.repository" in edited, unknownPassphrase }).catch(
+    (error: Error) => {
+      const lacksAccess = edits.length === 1 && "backup.repository" in edited && !repository.location.startsWith("/");
+      const hint = lacksAccess ? ". Give the repository and its credentials in one command, as KEY=VALUE KEY=VALUE" : "";
+      throw new ClusterError("invalidSetting", `${error.message}. No setting was changed${hint}`);
+    },
+  );
+  const problem =
+    pruneProblem(repository) ??
+    (await pruneAccessProblem(repository, opened).catch(({ message }: Error) => aboutPruning(message)));
+  if (problem !== undefined) throw new ClusterError("invalidSetting", `${problem}. No setting was changed`);
   return hostKey ? [{ key: "backup.ssh_host_key", value: hostKey }] : [];
+}
+
+async function pruneAccessProblem(settings: RepositorySettings, opened: BackupRepository): Promise<string | undefined> {
+  if (!settings.prune) return undefined;
+  const configOf = (access: BackupRepository): Promise<Buffer> =>
+    runRestic(access, ["cat", "config", "--no-lock"], { timeoutMs: 45_000 });
+  const isSame = (await configOf(pruneAccess(settings, opened))).equals(await configOf(opened));
+  return isSame ? undefined : "backup.prune_repository and backup.repository must lead to the same repository";
 }
 
 function checkEdit(catalog: Catalog, keys: ClusterKeys, { key, value, machineId }: SettingEdit): void {
@@ -71,7 +95,7 @@ function checkEdit(catalog: Catalog, keys: ClusterKeys, { key, value, machineId 
       "invalidSetting",
       `${key} takes a value, and not the name of a file. Use: mesolite config set ${key} - < FILE`,
     );
-  const problem = key === "backup.schedule" ? backupScheduleProblem(value, Date.now()) : undefined;
+  const problem = key.endsWith("schedule") ? backupScheduleProblem(value, Date.now()) : undefined;
   if (problem !== undefined)
     throw new ClusterError("invalidSetting", `Invalid value of ${key}: ${problem}. The value off disables the schedule`);
 }

@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, Infer, MachineReport, volumeBackupListSchema } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
@@ -25,7 +24,7 @@ function latestVolumeBackup({ connection }: MarathonClient, signal: AbortSignal)
 /** Returns nothing if Marathon does not respond, because another warning reports that. */
 export async function volumeBackupWarnings(marathon: MarathonClient, signal: AbortSignal): Promise<ClusterWarning[]> {
   const list = await latestVolumeBackup(marathon, signal).catch(() => undefined);
-  return (list?.warnings ?? []).map((text) => ({ code: "volumeBackups", text }));
+  return (list?.warnings ?? []).map((text) => ({ code: text === list?.damage ? "backupCheck" : "volumeBackups", text }));
 }
 
 export function resticWarnings(machines: readonly { name: string; report?: MachineReport | undefined }[]): ClusterWarning[] {
@@ -49,7 +48,6 @@ export function scheduleUploads(
   const { config, keys, layout, log } = context;
   const stopped = new AbortController();
   const { signal } = stopped;
-  const options = { signal, cacheDir: join(layout.workDir("marathon"), "restic-cache") };
   const requests = new ClusterBackupRequests(layout.workDir("marathon"));
   let last:
     | {
@@ -78,8 +76,8 @@ export function scheduleUploads(
     const volumes = newest?.id.slice(0, 8);
     const delayMs = volumes === last?.volumes ? intervalMs : Math.min(intervalMs, minIntervalMs);
     if (last && atMs - last.atMs < delayMs && requested.length === 0) return;
-    const opened = last?.opened ?? { ...repository, ...(await openRepository(repository, { ...options, mayCreate: false })) };
-    await uploadBackup(opened, keys, await takeSnapshot(context), { ...retention, ...options });
+    const opened = last?.opened ?? { ...repository, ...(await openRepository(repository, { signal, mayCreate: false })) };
+    await uploadBackup(opened, keys, await takeSnapshot(context), { ...retention, signal });
     log.info(`Saved a backup of the cluster in ${repository.location}`);
     last = { access, opened, atMs, volumes };
     await requests.complete(requested);

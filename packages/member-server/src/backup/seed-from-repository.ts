@@ -1,8 +1,9 @@
-import { settingsOf } from "@mesolite/membership";
+import { settingsOf, type SettingValues } from "@mesolite/membership";
 import { StartError } from "@mesolite/runtime";
-import { openRepository, repositorySettings, ResticError } from "@mesolite/service";
+import { openRepository, pruneSettings, repositorySettings, ResticError } from "@mesolite/service";
+import type { ClusterKeys } from "../machine/machine-config.ts";
 import { Catalog, type SettingsSection } from "../settings/catalog.ts";
-import { encodeValues } from "../settings/encrypted-values.ts";
+import { decodeValue, encodeValues } from "../settings/encrypted-values.ts";
 import { type Flags, valuesOfFlags } from "../settings/machine-flags.ts";
 import { downloadBackup } from "./repository-backups.ts";
 import { backupValues, firstHostKey } from "./repository-settings.ts";
@@ -19,14 +20,16 @@ export async function seedFromRepository(
   flags: Flags,
 ): Promise<RestoredCluster> {
   const [, location = "", id] = /^(.*?)(?:#([\da-f]{4,64}))?$/s.exec(source) ?? [];
-  const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_DEFAULT_REGION, RESTIC_CACERT } = location.startsWith("s3:")
-    ? process.env
-    : {};
+  const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_DEFAULT_REGION } = location.startsWith("s3:") ? process.env : {};
+  const { RESTIC_REST_USERNAME, RESTIC_REST_PASSWORD } = location.startsWith("rest:") ? process.env : {};
+  const { RESTIC_CACERT } = /^(s3|rest):/.test(location) ? process.env : {};
   const catalog = new Catalog(daemons);
   const given: Record<string, string> = backupValues(catalog, {
     ...(AWS_ACCESS_KEY_ID && { "backup.s3_access_key": AWS_ACCESS_KEY_ID }),
     ...(AWS_SECRET_ACCESS_KEY && { "backup.s3_secret_key": AWS_SECRET_ACCESS_KEY }),
     ...(AWS_DEFAULT_REGION && { "backup.s3_region": AWS_DEFAULT_REGION }),
+    ...(RESTIC_REST_USERNAME && { "backup.rest_user": RESTIC_REST_USERNAME }),
+    ...(RESTIC_REST_PASSWORD && { "backup.rest_password": RESTIC_REST_PASSWORD }),
     ...(RESTIC_CACERT && { "backup.ca_certificate": `file://${RESTIC_CACERT}` }),
     ...valuesOfFlags(catalog, flags),
     "backup.repository": location,
@@ -44,7 +47,11 @@ export async function seedFromRepository(
       throw new StartError(
         `The passphrase is wrong. ${location} needs the output of \`mesolite backup --show-passphrase\`, or the value of backup.passphrase. A key rotation replaces the recovery passphrase`,
       );
-    throw new StartError(error.message.replaceAll(/ backup\.(?=s3_|ssh_|ca_)/g, " the daemon flag --backup_"));
+    const message = error.message.replace(
+      "backup.rest_user and backup.rest_password",
+      "the variables RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD",
+    );
+    throw new StartError(message.replaceAll(/ backup\.(?=s3_|ssh_|ca_)/g, " the daemon flag --backup_"));
   });
   const restored = await seedFromBackup(archive, recovery);
   // A backup from before a key rotation brings back a passphrase that no longer opens the repository.
@@ -54,6 +61,28 @@ export async function seedFromRepository(
       throw new StartError(`Cannot add the keys of the restored cluster to ${location}: ${message}`);
     });
   const settings = settingsOf(restored.state);
-  const values = { ...settings.values, ...encodeValues(restored.keys, given) };
+  const values = withAccess(settings.values, given, restored.keys);
   return { ...restored, state: { ...restored.state, settings: { ...settings, values } } };
+}
+
+function withAccess(stored: SettingValues, given: SettingValues, keys: ClusterKeys): SettingValues {
+  const isGiven = (name: string, storedName: string): boolean => {
+    const value = stored[`backup.${storedName}`];
+    return value !== undefined && decodeValue(keys, value).replace(/\/$/, "") === given[`backup.${name}`]?.replace(/\/$/, "");
+  };
+  const without = (values: SettingValues, prefix: string): SettingValues =>
+    Object.fromEntries(Object.entries(values).filter(([key]) => !pruneSettings.some((name) => key === prefix + name)));
+  const isSamePlace = isGiven("repository", "repository");
+  const isPrunePlace = !isSamePlace && isGiven("repository", "prune_repository");
+  // The access for pruning also rebuilds a cluster, but must not become that of the agents.
+  if (isPrunePlace || ["s3_secret_key", "rest_password"].some((name) => isGiven(name, `prune_${name}`))) {
+    if (isPrunePlace || isSamePlace) return { ...stored, ...encodeValues(keys, without(given, "backup.")) };
+    throw new StartError(
+      "These are the credentials for pruning, and the repository has a new address. Use the credentials that agents may get",
+    );
+  }
+  // A cluster that runs on a copy must not prune the original.
+  const keepsPruning =
+    isSamePlace || (stored["backup.prune_repository"] === undefined && isGiven("s3_secret_key", "s3_secret_key"));
+  return { ...(keepsPruning ? stored : without(stored, "backup.prune_")), ...encodeValues(keys, given) };
 }

@@ -69,12 +69,12 @@ export function describesMachine(key: string): boolean {
 
 /** The URL of a webhook often is its only credential. */
 const secretKeys = keys(
-  "*.*password *.*passphrase *.*secret *.*token *.*api_key *.*access_key backup.s3_secret_key backup.ssh_key",
+  "*.*password *.*passphrase *.*secret *.*token *.*api_key *.*access_key backup.*s3_secret_key backup.ssh_key",
   "agent.docker_config agent.executor_environment_variables marathon.http_endpoints marathon.sentry",
   "marathon.acme_dns_environment",
 );
 
 export function isSecret(key: string, value: string): boolean {
-  if (key === "backup.repository" && /^sftp:\/\/[^:@]*@/.test(value)) return false; // A user name without a password.
+  if (/^backup\.(prune_)?repository$/.test(key) && /^sftp:\/\/[^:@]*@/.test(value)) return false; // A user name without a password.
   return secretKeys.test(key) || /:\/\/[^/@\s]*@|[?&]\w*(key|secret|token|password)=/i.test(value);
 }

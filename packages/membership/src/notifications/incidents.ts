@@ -88,7 +88,7 @@ function isObservable(incident: Incident, { marathonLeadsMs, unsettled }: Proble
   if (topic === "missing" || topic === "channel") return true;
   if (missing.some(({ subject = "", apps = [] }) => [subject, ...apps].includes(incident.subject ?? "/"))) return false;
   if (topic === "app" && unsettled?.includes(incident.subject ?? "")) return false;
-  if (!isNotice(incident) && topic !== "backups" && topic !== "more") return true;
+  if (!isNotice(incident) && !["backups", "repository", "more"].includes(topic)) return true;
   return (marathonLeadsMs ?? -1) >= (topic === "job" || topic === "release" ? 0 : warmUpMs);
 }
 

@@ -7,24 +7,40 @@ import { chmod, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { BackupRepository } from "@mesolite/base";
 import { ResticError } from "../restic.ts";
+import { findKey } from "./find-key.ts";
+import { invalidLocationText, parseRepositoryLocation } from "./repository-location.ts";
 import { type ResticOptions, runRestic } from "./run-restic.ts";
 
 const variables = {
   s3_access_key: "AWS_ACCESS_KEY_ID",
   s3_secret_key: "AWS_SECRET_ACCESS_KEY",
   s3_region: "AWS_DEFAULT_REGION",
+  rest_user: "REST_USER",
+  rest_password: "REST_PASSWORD",
   ca_certificate: "CA_CERTIFICATE",
   ssh_key: "SSH_KEY",
   ssh_host_key: "SSH_HOST_KEY",
 } as const;
 
-type SettingName = keyof typeof variables | "repository" | "passphrase" | "recovery_passphrase";
+/** The settings that have a second value, `prune_NAME`, for deleting. */
+export const pruneSettings = ["repository", "s3_access_key", "s3_secret_key", "rest_user", "rest_password"] as const;
+
+type SettingName =
+  | keyof typeof variables
+  | `prune_${(typeof pruneSettings)[number]}`
+  | "repository"
+  | "passphrase"
+  | "recovery_passphrase";
 
 export interface RepositorySettings extends BackupRepository {
   readonly ownPassphrase: string | undefined;
   readonly recoveryPassphrase: string | undefined;
   /** The recovery passphrases from before key rotations, newest first. */
   readonly earlierPassphrases: readonly string[];
+  /** The access that may delete, if that of the agents may not. */
+  readonly prune: Omit<BackupRepository, "passphrase"> | undefined;
+  /** Secrets that agents do not have. The first one signs. */
+  readonly signingKeys: readonly string[];
 }
 
 interface OpenOptions extends ResticOptions {
@@ -49,10 +65,45 @@ export function repositorySettings(setting: (name: SettingName) => string | unde
   const ownPassphrase = setting("passphrase") || undefined;
   const [recoveryPassphrase, ...lines] = setting("recovery_passphrase")?.split(/\r?\n/) ?? [];
   const earlierPassphrases = lines.filter((line) => line !== "" && line !== recoveryPassphrase);
-  const values = Object.entries(variables).map(([name, variable]) => [variable, setting(name as SettingName) ?? ""] as const);
-  const environment = Object.fromEntries(values.filter(([, value]) => value !== ""));
   const passphrase = recoveryPassphrase === undefined ? (ownPassphrase ?? "") : derive(recoveryPassphrase, "daemons");
-  return { location, environment, passphrase, ownPassphrase, recoveryPassphrase, earlierPassphrases };
+  const overrides = new Map<SettingName, string | undefined>(pruneSettings.map((name) => [name, setting(`prune_${name}`)]));
+  const prune = [...overrides.values()].some(Boolean) ? accessOf((name) => overrides.get(name) || setting(name)) : undefined;
+  const secrets = [recoveryPassphrase, ...earlierPassphrases, overrides.get("s3_secret_key"), overrides.get("rest_password")];
+  const signingKeys = secrets.flatMap((secret) => (secret ? derive(secret, "signatures") : []));
+  return { ...accessOf(setting), passphrase, ownPassphrase, recoveryPassphrase, earlierPassphrases, prune, signingKeys };
+}
+
+/** Includes only the credentials for this kind of location, because the others may be those for pruning. */
+function accessOf(setting: (name: SettingName) => string | undefined): Omit<BackupRepository, "passphrase"> {
+  const location = setting("repository") ?? "";
+  const prefixes = ["ca_", `${parseRepositoryLocation(location)?.kind.replace("sftp", "ssh")}_`];
+  const values = Object.entries(variables).flatMap(([name, variable]) => {
+    const value = prefixes.some((prefix) => name.startsWith(prefix)) && setting(name as SettingName);
+    return value ? [[variable, value] as const] : [];
+  });
+  return { location, environment: Object.fromEntries(values) };
+}
+
+/** Returns the access for deleting. @param opened the result of `openRepository` */
+export function pruneAccess({ prune }: RepositorySettings, opened: BackupRepository): BackupRepository {
+  const hint = { RESTIC_KEY_HINT: opened.environment["RESTIC_KEY_HINT"] ?? "" };
+  return prune ? { ...opened, location: prune.location, environment: { ...prune.environment, ...hint } } : opened;
+}
+
+/** Returns what is wrong with the settings for pruning, as far as that shows without a request. */
+export function pruneProblem({ prune, environment, signingKeys }: RepositorySettings): string | undefined {
+  if (!prune) return undefined;
+  if (!parseRepositoryLocation(prune.location)) return aboutPruning(invalidLocationText(prune.location));
+  const isShared = ["AWS_SECRET_ACCESS_KEY", "REST_PASSWORD"].some(
+    (name) => name in environment && environment[name] === prune.environment[name],
+  );
+  if (!isShared && signingKeys.length > 0) return undefined;
+  return "Pruning needs a secret that agents do not get. Set backup.prune_rest_password or backup.prune_s3_secret_key";
+}
+
+/** Makes an error message name the settings for pruning. */
+export function aboutPruning(message: string): string {
+  return message.replaceAll(/ backup\.(?=s3_|rest_)/g, " backup.prune_");
 }
 
 function derive(passphrase: string, purpose: string): string {
@@ -108,7 +159,9 @@ export async function openRepository(settings: RepositorySettings, options: Open
     } else throw error;
     return listKeys(passphrase);
   });
-  if (!keys) return { location, passphrase, environment };
+  const hint = keys ? keys.find(({ current }) => current)?.id : await findKey(settings, options.signal).catch(() => undefined);
+  const opened = { location, passphrase, environment: { ...environment, RESTIC_KEY_HINT: hint ?? "" } };
+  if (!keys) return opened;
   const recoveryName = recoveryKeyName(recovery ?? "");
   if (recovery !== undefined && !keys.some(({ userName }) => userName === recoveryName))
     await addKey(passphrase, recovery, recoveryName);
@@ -118,11 +171,7 @@ export async function openRepository(settings: RepositorySettings, options: Open
       if (options.unknownPassphrase === "add") return addKey(passphrase, own, "mesolite-operator");
       throw new ResticError(error.code, `${error.message}. To change the passphrase, first run \`restic key passwd\``);
     });
-  return {
-    location,
-    passphrase,
-    environment: { ...environment, RESTIC_KEY_HINT: keys.find(({ current }) => current)?.id ?? "" },
-  };
+  return opened;
 }
 
 /**

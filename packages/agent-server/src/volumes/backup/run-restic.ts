@@ -1,12 +1,13 @@
 import { addAbortListener } from "node:events";
 import { createInterface } from "node:readline";
 import type { BackupRepository } from "@mesolite/base";
-import { resticCommand, ResticError, resticError, watchRepository } from "@mesolite/service";
+import { resticCommand, ResticError, resticError, watchRepository, withoutLogins } from "@mesolite/service";
 import { type ConfinedCommand, runConfined } from "../run-confined.ts";
 import { type TransferContext, TransferError } from "../transfer-context.ts";
 
 interface ResticRun extends Pick<ConfinedCommand, "args" | "volumes" | "environment"> {
   readonly onLine?: (line: string) => void;
+  readonly onErrorLine?: (line: string) => void;
   /** Whether it is acceptable that some files cannot be read. */
   readonly maySkipFiles?: boolean;
   /** The volumes in which files may vanish. */
@@ -22,6 +23,9 @@ export interface ResticProcess {
 
 export type StartRestic = (run: ResticRun) => ResticProcess;
 
+/** A file of the volume, or its previous version in the repository, cannot be read. */
+export class UnreadableFileError extends TransferError {}
+
 /** The exit status of a backup in which some files could not be read. */
 const incomplete = 3;
 
@@ -36,7 +40,7 @@ export async function withRestic<T>(
     const tempDir = await context.scratch();
     const command = await resticCommand(repository, { cacheDir: `${context.workDir}/restic-cache`, tempDir });
     const common = { ...command.env, TMPDIR: tempDir, RESTIC_PROGRESS_FPS: "2" };
-    return await use(({ args, volumes, environment, onLine = () => {}, maySkipFiles, liveNames = [] }) => {
+    return await use(({ args, volumes, environment, onLine = () => {}, onErrorLine, maySkipFiles, liveNames = [] }) => {
       const stopping = new AbortController();
       const { signal } = stopping;
       context.signal.throwIfAborted();
@@ -54,11 +58,12 @@ export async function withRestic<T>(
       createInterface({ input: child.stdout }).on("line", onLine);
       // Otherwise restic would save a snapshot without the file, which would look like a good backup.
       createInterface({ input: child.stderr }).on("line", (line) => {
+        onErrorLine?.(line);
         if (liveNames.some((name) => line.includes(`"item":"/volumes/${name}/`))) return;
         if (!maySkipFiles && line.includes('"message_type":"error"'))
-          stopping.abort(new TransferError(`restic cannot read a file: ${line.slice(0, 500)}`));
+          stopping.abort(new UnreadableFileError(`restic cannot read a file: ${withoutLogins(line).slice(0, 500)}`));
       });
-      void watchRepository(repository, signal).then((outage) => outage && stopping.abort(outage));
+      void watchRepository(repository, child.pid, signal).then((outage) => outage && stopping.abort(outage));
       const finished = exited
         .finally(() => {
           cancellation[Symbol.dispose]();
