@@ -61,6 +61,7 @@ async function measurePause({ name, load, onVolume, evict, checkpoint }) {
   // PostgreSQL writes to its tables only when its buffers are full.
   await sleep(seconds * 1000);
   await sh(`: > ${name}/pauses`);
+  /** @type {Promise<string> | undefined} */
   let touched;
   const onPoll = () => {
     const pauseMs = Number.parseInt(readFileSync(`${name}/pauses`, "utf8"));

@@ -18,7 +18,7 @@ import { decommission, expungeInstance, retire } from "./instances/update-instan
 import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
 import { resumeScheduledApps } from "./jobs/scheduled-apps.ts";
 import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
-import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
+import { onBackoffEnded } from "./scaling/launch-backoff.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
 import { onReviveTimer } from "./launch-queue/revive.ts";
 import { onRequestTimer } from "./launch-queue/send-requests.ts";

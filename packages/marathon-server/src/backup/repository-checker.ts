@@ -69,7 +69,11 @@ export class RepositoryChecker {
     this.#isRequested = false;
     try {
       await clearCache();
-      await this.#inspect(repository, isRequested).finally(clearCache);
+      try {
+        await this.#inspect(repository, isRequested);
+      } finally {
+        await clearCache();
+      }
       this.#failure = undefined;
     } catch (error) {
       this.#failure = errorMessage(error);

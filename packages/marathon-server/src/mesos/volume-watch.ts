@@ -1,5 +1,5 @@
 import { type HostPathQuery, oneLine, type UploadStatus } from "@mesolite/base";
-import { type MarathonEvent, unmarkedOldCopies, type VolumesMeasuredEvent } from "@mesolite/marathon";
+import type { MarathonEvent, unmarkedOldCopies, VolumesMeasuredEvent } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText } from "@mesolite/net";
 
 type Volumes = VolumesMeasuredEvent["volumes"];

@@ -10,7 +10,7 @@ import {
   type UpdateOptions,
 } from "../deployments/update-root.ts";
 import { withoutInstances } from "../every-agent/requested-instances.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { invalid, type Refusal } from "../refusal.ts";

@@ -1,7 +1,7 @@
 import type { StoredImageName } from "@mesolite/base";
 import { previousWorking } from "../deployments/rollback-target.ts";
 import { aclIdOf } from "../permissions/permissions.ts";
-import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
+import { releasesOf, rollbackTargetOf } from "../versions/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";

@@ -3,12 +3,12 @@ import { oneLine } from "@mesolite/base";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
 import { dataOutsideVolumes } from "../explain/data-outside-volumes.ts";
-import { missingHostData } from "../explain/host-data.ts";
+import { missingHostData } from "../volumes/missing-host-data.ts";
 import { volumeProblemOf } from "../explain/volume-causes.ts";
 import { divergedText } from "../explain/volume-messages.ts";
 import { machineOf } from "../model/volume-operation.ts";
 import type { CanView } from "../permissions/permissions.ts";
-import { releasesOf } from "../releases/release-history.ts";
+import { releasesOf } from "../versions/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
@@ -158,7 +158,7 @@ function* backupNotices(state: MarathonState, canView: CanView): Generator<Notic
 }
 
 function volumeNotice(state: MarathonState, app: App, nowMs: number): Omit<Notice, "id"> | undefined {
-  if (missingHostData(state, app).length > 0) return { kind: "dataLost", count: 0 };
+  if (missingHostData(state, app)) return { kind: "dataLost", count: 0 };
   const problem = volumeProblemOf(state, app, nowMs);
   if (problem?.kind !== "volumeNearlyFull") return problem && { kind: "dataLost", count: 0 };
   return { kind: "volumeFull", count: Math.floor((100 * problem.usedMiB) / (problem.sizeMiB ?? Infinity)) };

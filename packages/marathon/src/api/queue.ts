@@ -8,7 +8,6 @@ import type {
   UnusedOffer as UnusedOfferJson,
 } from "@mesolite/api";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
 import { reservedRole } from "../matching/offer-pool.ts";
 import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
@@ -19,7 +18,7 @@ import { podToJson } from "../runspec/definition-json.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import { delayLeftMs, resetDelay } from "../scaling/launch-backoff.ts";
 import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats, UnusedOffer } from "../state/offer-stats.ts";

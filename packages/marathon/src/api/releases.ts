@@ -9,12 +9,12 @@ import {
   type SecretPlan,
 } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../permissions/permissions.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { releaseLimits } from "../releases/record-releases.ts";
-import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
+import { releasesOf, rollbackTargetOf } from "../versions/release-history.ts";
 import {
   isWritten,
   type ReleaseScope,

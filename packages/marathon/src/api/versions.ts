@@ -1,7 +1,7 @@
 /** Routes that report the health of each version, and that roll back a single app or pod. Apache Marathon has no such routes. */
 import type { VersionRecord } from "@mesolite/api";
 import { rollBackApp } from "../deployments/roll-back.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";

@@ -4,7 +4,7 @@ import { errorResponseOf } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { backupsOf } from "../runspec/app/same-config.ts";
 import { migrationBackups, operationOfVolume } from "../state/volume-operation-state.ts";
-import { Turn } from "../turn.ts";
+import type { Turn } from "../turn.ts";
 import { backupSettingsOf, currentVolumes, targetsOf } from "../volume-backups/current-volumes.ts";
 import { startVolumeOperations } from "../volume-operations/start-operations.ts";
 

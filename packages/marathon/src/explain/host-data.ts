@@ -1,14 +1,12 @@
 /** Explains why an app stays on, or waits for, the machines that have its host data. */
 import { labelOf } from "@mesolite/base";
 import { requiredHostsOf } from "../matching/pinned-hosts.ts";
-import { machineOf } from "../model/volume-operation.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
-import { hostPathsOf } from "../state/host-paths.ts";
+import { staysWithHostData } from "../runspec/app/host-data.ts";
 import type { PinnedHost } from "../state/host-pins.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { operationOfVolume } from "../state/volume-operation-state.ts";
+import { missingHostData, missingHostDataText } from "../volumes/missing-host-data.ts";
 
 interface HostData {
   readonly paths: readonly string[];
@@ -33,19 +31,10 @@ export function describeHostData(state: MarathonState, app: App): (HostData & { 
   return { ...facts, text };
 }
 
-/** Returns a cause if a new machine has taken the place of the one with the app's data. */
-export function missingHostData(state: MarathonState, app: App): WaitsForHostData[] {
-  const missing = hostDataOf(app).length === 0 ? [] : hostPathsOf(state, [app]).filter(({ isChecked }) => isChecked);
-  const [first] = missing;
-  if (!first?.successor || operationOfVolume(state, first.id)) return [];
-  const facts = { paths: [...new Set(missing.map(({ path }) => path))], hosts: [machineOf(first.successor)] };
-  return [{ kind: "waitsForHostData", why: "missing", ...facts, isCompose: staysWithHostData(app), volumeId: first.id }];
-}
-
 /** Returns a cause if the instances that wait for offers can use only those of certain machines. */
 export function hostDataCauses(state: MarathonState, app: App): WaitsForHostData[] {
   const missing = missingHostData(state, app);
-  if (missing.length > 0) return missing;
+  if (missing) return [{ kind: "waitsForHostData", why: "missing", ...missing, isCompose: staysWithHostData(app) }];
   const hosts = state.instances.unboundOf(app.id).length > 0 ? requiredHostsOf(state, app) : undefined;
   if (!hosts) return [];
   const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])];
@@ -56,9 +45,7 @@ export function hostDataCauses(state: MarathonState, app: App): WaitsForHostData
 
 export function hostDataWaitText(cause: WaitsForHostData): string {
   const { paths, hosts, why } = cause;
-  const id = cause.volumeId?.slice(0, 8);
-  if (why === "missing")
-    return `${paths[0]} is empty on ${hosts[0]}, which is not the machine that had this data. Restore a backup with "mesolite volumes restore ${id}", move the complete directory there, or start without the data with "mesolite volumes delete ${id}"`;
+  if (why === "missing") return missingHostDataText(cause);
   const reason = {
     drained: `is drained; "mesolite undrain ${hosts[0]}" returns it to service`,
     notOffered: "offers no resources, so it is down, drained or full",

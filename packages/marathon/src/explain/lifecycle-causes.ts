@@ -5,7 +5,7 @@ import { awaitedDependency } from "../deployments/run-migration.ts";
 import { isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
-import { awaitedMigration } from "../state/due-migrations.ts";
+import { awaitedMigration, failedMigrationText } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { migrationBackups } from "../state/volume-operation-state.ts";
 
@@ -59,6 +59,6 @@ export function migrationCauses(state: MarathonState, app: App): WaitsForMigrati
 export function migrationText(cause: WaitsForMigration): string {
   const { migration } = cause;
   return cause.hasFailed
-    ? `the migration ${migration} has failed on the restored data. See "mesolite logs ${migration}", and retry with "mesolite restart ${migration}". To start without it, restore again with --skip-migrations`
+    ? failedMigrationText(migration)
     : `waiting until the migration ${migration} has run on the restored data`;
 }

@@ -3,15 +3,7 @@
  * its machines is held, which is from the start of a drain until its instances have returned.
  */
 import { isSameJson } from "@mesolite/base";
-import {
-  allowsHost,
-  countByMachine,
-  isSameMachine,
-  type Machine,
-  occupiesHost,
-  overlaps,
-  pinsSharing,
-} from "../matching/pinned-hosts.ts";
+import { allowsHost, countByMachine, isSameMachine, type Machine, occupiesHost } from "../matching/pinned-hosts.ts";
 import { hasLiveTask, type Instance, isNew, isUnreachable } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
@@ -19,7 +11,7 @@ import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
-import type { HostPin, PinnedHost } from "../state/host-pins.ts";
+import { type HostPin, overlaps, type PinnedHost, pinsSharing } from "../state/host-pins.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { wantRevive } from "../state/revive-state.ts";

@@ -1,7 +1,7 @@
 import { must } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import { isTerminal } from "../model/condition.ts";
 import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
 import { withFinished } from "../model/job-history.ts";

@@ -2,7 +2,6 @@ import type { TaskStatus } from "@mesolite/wire";
 import { type Instance, isNew } from "../model/instance.ts";
 import { delayLeftMs, nextDelayMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
 import type { Backoff } from "../state/queue-entry.ts";
-import { wantRevive } from "../state/revive-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { heldUpdateOf } from "../versions/canaries.ts";
@@ -38,17 +37,4 @@ export function addDelay(turn: Turn, instance: Instance, status: TaskStatus): vo
   turn.state.queue.set(app.id, app === current ? { ...entry, backoff } : { ...entry, backoff: others, stableBackoff: backoff });
   const timerId = `${app === current ? "backoff" : "stable-backoff"}/${app.id}`;
   setTimer(turn, timerId, backoff.untilMs, { kind: "backoffEnded", appId: app.id });
-}
-
-export function resetDelay(turn: Turn, appId: string): void {
-  const entry = turn.state.queue.get(appId);
-  if (entry) turn.state.queue.set(appId, { ...entry, backoff: undefined, stableBackoff: undefined });
-  onBackoffEnded(turn, appId);
-}
-
-/** Revives offers when an app's backoff expires, because offers were declined in the meantime. */
-export function onBackoffEnded(turn: Turn, appId: string): void {
-  const app = specOf(turn.state, appId);
-  if (app && turn.state.queue.get(appId)?.launchable) wantRevive(turn, app.role);
-  turn.touchedApps.add(appId);
 }

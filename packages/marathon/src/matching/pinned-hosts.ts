@@ -3,10 +3,17 @@ import { type AgentInfo, counts, hasLiveTask, type Instance, isNew } from "../mo
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
-import { hostDataOf, isWithin, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
-import { parentId } from "../runspec/path-id.ts";
-import type { HostPin, HostPins, PinnedHost } from "../state/host-pins.ts";
+import {
+  appliesTo,
+  hasPath,
+  type HostPin,
+  type HostPins,
+  hostsWithPath,
+  type PinnedHost,
+  pinsSharing,
+} from "../state/host-pins.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { meetsConstraint } from "./constraints.ts";
 
@@ -26,20 +33,6 @@ export function hostDataMismatches(state: PinState, app: App, agent: Machine, is
     hostsWithPath(state.hostPins, app, path).some((host) => host.host === agent.host && !hasPath(host, agent.agentId, path)),
   );
   return isAllowed && !lacksData ? [] : [{ reason: "NoCorrespondingReservationFound" }];
-}
-
-/** Returns the machines on which the app, or else another service of its project, has used a path. */
-export function hostsWithPath(pins: HostPins, app: App, path: string): readonly PinnedHost[] {
-  const id = app.runOf ?? app.id;
-  const own = pins.get(id);
-  const found =
-    own?.paths.includes(path) && appliesTo(own, app) ? [own] : staysWithHostData(app) ? pinsSharing(pins, id, [path]) : [];
-  return found.flatMap(({ paths, hosts }) => (paths.includes(path) ? hosts : []));
-}
-
-/** Whether an agent with the name of a pinned host may use a path. */
-export function hasPath(host: PinnedHost, agentId: string, path: string): boolean {
-  return host.agentId === agentId || (host.isUntried ?? host.confirmed?.[agentId]?.includes(path) ?? false);
 }
 
 /** Returns the machines on one of which the app's next instance must start, or undefined if it may start anywhere. */
@@ -92,25 +85,6 @@ export function countByMachine(instances: readonly Instance[]): (machine: Machin
 /** A constraint that rules out a machine by its name is consent to leave the data there. */
 export function allowsHost({ constraints }: App, { host }: Machine): boolean {
   return constraints.every((one) => !/^@?hostname$/.test(one[0] ?? "") || meetsConstraint(one, { host, attributes: [] }, []));
-}
-
-/** Returns the pins of the apps in the same group that have one of the paths, including removed apps. */
-export function pinsSharing(pins: HostPins, appId: string, paths: readonly string[]): HostPin[] {
-  const group = parentId(appId);
-  return [...pins.values()].filter(
-    (pin) => pin.appId.startsWith(group) && parentId(pin.appId) === group && overlaps(pin.paths, paths),
-  );
-}
-
-export function overlaps(some: readonly string[], others: readonly string[]): boolean {
-  return some.some((a) => others.some((b) => isWithin(a, b) || isWithin(b, a)));
-}
-
-/** A pin outlives the definition that needed it, in case that definition is deployed again. */
-function appliesTo({ paths, removedAtMs }: HostPin, app: App): boolean {
-  if (app.onEveryAgent) return false;
-  if (removedAtMs !== undefined) return staysWithHostData(app) && overlaps(paths, hostDataOf(app));
-  return paths.length === 0 || hostDataOf(app).length > 0;
 }
 
 /** A new or renamed service starts where another service of its project has the same data, unless something else places it. */

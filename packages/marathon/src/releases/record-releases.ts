@@ -11,7 +11,7 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease, ReleaseContent } from "../state/release-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
-import { isWorthRestoring, releasesOf, rollbackTargetOf } from "./release-history.ts";
+import { isWorthRestoring, releasesOf, rollbackTargetOf } from "../versions/release-history.ts";
 
 /** Each release keeps its images and files in the file store, and users rarely go back further. */
 const maxReleases = 10;

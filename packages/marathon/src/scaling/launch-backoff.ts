@@ -1,6 +1,8 @@
 import type { App } from "../runspec/app/app.ts";
 import { newOfferStats } from "../state/offer-stats.ts";
 import type { Backoff, QueueEntry } from "../state/queue-entry.ts";
+import { wantRevive } from "../state/revive-state.ts";
+import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 
 /**
@@ -47,4 +49,17 @@ export function queueEntry(turn: Turn, appId: string): QueueEntry {
   };
   turn.state.queue.set(appId, entry);
   return entry;
+}
+
+export function resetDelay(turn: Turn, appId: string): void {
+  const entry = turn.state.queue.get(appId);
+  if (entry) turn.state.queue.set(appId, { ...entry, backoff: undefined, stableBackoff: undefined });
+  onBackoffEnded(turn, appId);
+}
+
+/** Revives offers when an app's backoff expires, because offers were declined in the meantime. */
+export function onBackoffEnded(turn: Turn, appId: string): void {
+  const app = specOf(turn.state, appId);
+  if (app && turn.state.queue.get(appId)?.launchable) wantRevive(turn, app.role);
+  turn.touchedApps.add(appId);
 }

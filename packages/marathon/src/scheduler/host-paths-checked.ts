@@ -1,13 +1,13 @@
 /** Finds out whether a new agent with the host name of a pinned machine has that machine's data. */
 import type { HostPathQuery } from "@mesolite/base";
 import { confirmPath } from "../instances/pin-hosts.ts";
-import { hasPath } from "../matching/pinned-hosts.ts";
+import { hasPath } from "../state/host-pins.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { HostPathsCheckedEvent } from "../model/volume-report.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { Turn } from "../turn.ts";
+import type { Turn } from "../turn.ts";
 import { absentPollIntervalMs, pollWithin } from "../volumes/track-named.ts";
 
 function* unconfirmed({ hostPins, agents, root }: MarathonState): Generator<readonly [appId: string, AgentInfo, HostPathQuery]> {

@@ -11,7 +11,7 @@ import { recordVacancy } from "../instances/record-vacancy.ts";
 import { recordPreemption, recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
-import { addDelay, resetDelay } from "../launch-queue/delay-launches.ts";
+import { addDelay } from "../launch-queue/delay-launches.ts";
 import { returnLaunchToken } from "../launch-queue/launch-tokens.ts";
 import { conditionOf, isPreemption, isTerminal, taskStateOf, type Condition } from "../model/condition.ts";
 import { withOnly, withTask } from "../model/containers.ts";
@@ -19,7 +19,7 @@ import { hasLiveTask, type Instance, isUnreachable, type Task } from "../model/i
 import { appIdOfTask, incarnationOf, instanceIdOfTask } from "../model/task-id.ts";
 import { publishStatusUpdate, publishUnknownTerminated } from "../outbox/instance-events.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
-import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import { delayLeftMs, resetDelay } from "../scaling/launch-backoff.ts";
 import { forgetAgent } from "../state/coverage.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";

@@ -1,5 +1,5 @@
 import { putRetained } from "../instances/volume-records.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import { persistenceIdOf } from "../model/reservation.ts";
 import type { VolumesMeasuredEvent } from "../model/volume-report.ts";

@@ -32,3 +32,7 @@ export function awaitedMigration(state: MarathonState, spec: App): App | undefin
   const migration = app && root.apps.get(migrationAmong(root, app, dueMigrations) ?? "");
   return migration && spec.runOf !== undefined && hasFailed(state, migration) ? undefined : migration;
 }
+
+export function failedMigrationText(migration: string): string {
+  return `the migration ${migration} has failed on the restored data. See "mesolite logs ${migration}", and retry with "mesolite restart ${migration}". To start without it, restore again with --skip-migrations`;
+}

@@ -1,11 +1,10 @@
 /** The places outside Marathon's volumes in which apps keep data. They follow from the definitions, the pins and the instances. */
 import type { VolumeBackupSettings } from "@mesolite/api";
-import { hasPath, hostsWithPath } from "../matching/pinned-hosts.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { externalDataOf, hostDataOf, mountsOfHostPath, savesHostData } from "../runspec/app/host-data.ts";
 import { parentId } from "../runspec/path-id.ts";
-import type { PinnedHost } from "./host-pins.ts";
+import { hasPath, hostsWithPath, type PinnedHost } from "./host-pins.ts";
 import { agentsOnHost } from "./known-agents.ts";
 import type { MarathonState } from "./marathon-state.ts";
 

@@ -1,7 +1,7 @@
 /** Decides what the end of a task means for an app with a `lifecycle`, and stores the result. */
 import type { TaskStatus } from "@mesolite/wire";
 import { recordHistory, taskFacts } from "../history/record-history.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import { type Instance, isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type Completion, completionOf, endedOf } from "../state/completions.ts";

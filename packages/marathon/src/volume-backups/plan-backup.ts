@@ -1,9 +1,7 @@
 /** Describes new backups, and keeps the catalog of those that exist. */
 import { type BackupSubject, backupTags, type SavedBackup, savedBackupOf, type TaggedSnapshot } from "../model/volume-backup.ts";
-import { releasesOf } from "../releases/release-history.ts";
-import { ancestorsOf, underscoredId } from "../runspec/path-id.ts";
+import { underscoredId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { KeptRelease } from "../state/release-state.ts";
 import type { Turn } from "../turn.ts";
 
 interface BackupPlan {
@@ -25,7 +23,7 @@ export function planBackup(
   state: MarathonState,
   subjects: readonly BackupSubject[],
   isScheduled: boolean,
-  isBeforeMigration?: true,
+  occasion: Pick<SavedBackup, "isBeforeMigration" | "release"> = {},
 ): BackupPlan {
   const names = new Set<string>();
   const volumes = subjects.map((subject) => {
@@ -41,22 +39,9 @@ export function planBackup(
   });
   return {
     names: [...names],
-    tags: backupTags({
-      cluster: state.frameworkId ?? "",
-      isScheduled,
-      isBeforeMigration,
-      release: releaseOf(state, subjects[0]?.target ?? "/")?.number,
-      volumes,
-    }),
+    tags: backupTags({ cluster: state.frameworkId ?? "", isScheduled, ...occasion, volumes }),
     parentSnapshotId: subjects.map(({ uuid }) => state.backups.latest.get(uuid)).find(Boolean)?.id,
   };
-}
-
-/** Returns the last successful release of the innermost group that has the app or named volume, and has releases. */
-export function releaseOf(state: MarathonState, target: string): KeptRelease | undefined {
-  const groups = ancestorsOf(target).toSorted((a, b) => b.length - a.length);
-  const releases = groups.map((id) => releasesOf(state, id)).find(({ length }) => length > 0);
-  return releases?.findLast(({ outcome }) => outcome === "succeeded");
 }
 
 /** Makes a backup available before the repository is read again. */

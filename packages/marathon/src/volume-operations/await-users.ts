@@ -1,13 +1,12 @@
 /** The last step of an operation. The data is safe by now. It ends when each app serves, so that the next replica can follow. */
 import { oneLine } from "@mesolite/base";
-import { hostDataWaitText, missingHostData } from "../explain/host-data.ts";
-import { migrationText } from "../explain/lifecycle-causes.ts";
+import { missingHostData, missingHostDataText } from "../volumes/missing-host-data.ts";
 import { counts, type Instance, isHealthy } from "../model/instance.ts";
 import { provenAtMs } from "../model/replace.ts";
 import { destinationOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
-import { awaitedMigration } from "../state/due-migrations.ts";
+import { awaitedMigration, failedMigrationText } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { homeOf } from "./check-destination.ts";
@@ -28,21 +27,15 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   const migrations = (record.migrations ?? []).flatMap((id) => state.root.apps.get(id) ?? []);
   const due = migrations.filter(({ id }) => state.dueMigrations.has(id));
   const failed = due.find((app) => hasFailed(state, app));
-  if (failed)
-    return endOperation(
-      turn,
-      record,
-      "failed",
-      `The data was replaced, but ${migrationText({ kind: "waitsForMigration", migration: failed.id, hasFailed: true })}`,
-    );
+  if (failed) return endOperation(turn, record, "failed", `The data was replaced, but ${failedMigrationText(failed.id)}`);
   const running = due.find(({ id }) => state.instances.tallyOf(id).running > 0);
   if (running) return putMessage(turn, record, `Running the migration ${running.id}`);
   const users = [...record.stops, ...(record.dependants ?? [])].flatMap((id) => state.root.apps.get(id) ?? []);
   const down = users.filter((app) => isDown(turn, record, app));
   const [awaited] = [...down.filter((app) => !awaitedMigration(state, app)), ...due, ...down];
   if (!awaited) return endOperation(turn, record, "done");
-  const [lost] = missingHostData(state, awaited);
-  if (lost) return endOperation(turn, record, "failed", `${awaited.id} has the new volumes, but ${hostDataWaitText(lost)}`);
+  const lost = missingHostData(state, awaited);
+  if (lost) return endOperation(turn, record, "failed", `${awaited.id} has the new volumes, but ${missingHostDataText(lost)}`);
   const waitedMs =
     nowMs - Math.max(record.sinceMs, state.startedAtMs, ...migrations.map((app) => completionOf(state, app)?.atMs ?? 0));
   if (waitedMs < slowStartMs) return putMessage(turn, record, undefined);

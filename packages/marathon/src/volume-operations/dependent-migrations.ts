@@ -1,4 +1,4 @@
-/** Restored or imported data may have an older schema, so its migrations run again before the services that await them. */
+/** Restored or imported data may have an older schema, so its migrations run again before the services that depend on them. */
 import { decommission } from "../instances/update-instance.ts";
 import type { VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";

@@ -1,13 +1,13 @@
 import { recordHistory } from "../history/record-history.ts";
 import { minPollIntervalMs, recordDeletion, requestCleanup } from "../instances/volume-records.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { resetDelay } from "../scaling/launch-backoff.ts";
 import { isIrreversible, isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
-import { recordVerification } from "../volume-backups/record-verification.ts";
 import { pollWithin } from "../volumes/track-named.ts";
 import { enterStep } from "./put-operation.ts";
+import { recordVerification } from "./record-verification.ts";
 
 /** The number of finished operations that are kept, for scheduled backups and for the others. It covers the largest request. */
 const maxFinished = 250;

@@ -12,6 +12,7 @@ import type { App, DockerImage } from "../runspec/app/app.ts";
 import { normalisePath } from "../runspec/app/host-data.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { releaseOf } from "../versions/release-history.ts";
 import { planBackup } from "../volume-backups/plan-backup.ts";
 import { hooksOf } from "./backup-hooks.ts";
 import { homeOf } from "./check-destination.ts";
@@ -138,7 +139,10 @@ function readOf(state: MarathonState, { kind, sets, isScheduled = false, beforeM
   };
   if (kind === "export") return { kind, from: must(members[0], "exported volume").from, ...common };
   const subjects = members.map(({ set, part }) => subjectOf(state, set, part));
-  const { names, tags, parentSnapshotId } = planBackup(state, subjects, isScheduled, beforeMigration !== undefined || undefined);
+  const { names, tags, parentSnapshotId } = planBackup(state, subjects, isScheduled, {
+    isBeforeMigration: beforeMigration !== undefined || undefined,
+    release: releaseOf(state, subjects[0]?.target ?? "/")?.number,
+  });
   const volumes = members.map(({ from, isLive }, i) => ({ from, isLive, name: must(names[i], "name in the backup") }));
   return { kind: "backup", volumes, tags, parentSnapshotId, ...common };
 }

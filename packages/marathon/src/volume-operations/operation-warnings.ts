@@ -3,7 +3,7 @@ import { oneLine } from "@mesolite/base";
 import { isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { releaseOf } from "../volume-backups/plan-backup.ts";
+import { releaseOf } from "../versions/release-history.ts";
 import { partitionText, unreachableHome } from "./check-destination.ts";
 import { hasFailedInRelease, migrationsOfData } from "./dependent-migrations.ts";
 import { savingAdvice } from "./select-volumes.ts";

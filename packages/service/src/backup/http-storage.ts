@@ -1,4 +1,5 @@
 import { createHmac, hash } from "node:crypto";
+import { addAbortListener } from "node:events";
 import { request as httpRequest, type IncomingMessage, type RequestOptions } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { createSecureContext } from "node:tls";
@@ -34,12 +35,11 @@ export function httpStorage(repository: BackupRepository, signal: AbortSignal | 
       : { accept: "application/vnd.x.restic.rest.v2", authorization: `Basic ${login}` };
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), fileTimeoutMs);
-    const { response, content } = await send(
-      request,
-      headers,
-      environment["CA_CERTIFICATE"],
-      signal ? AbortSignal.any([signal, timeout.signal]) : timeout.signal,
-    ).finally(() => clearTimeout(timer));
+    const cancellation = signal && addAbortListener(signal, () => timeout.abort(signal.reason));
+    const { response, content } = await send(request, headers, environment["CA_CERTIFICATE"], timeout.signal).finally(() => {
+      clearTimeout(timer);
+      cancellation?.[Symbol.dispose]();
+    });
     if ((response.statusCode ?? 0) < 300) return content;
     const actual = response.headers["x-amz-bucket-region"] ?? /<Region>([\w-]+)</.exec(content.toString("utf8", 0, 4_096))?.[1];
     if (!mayRetry || typeof actual !== "string")

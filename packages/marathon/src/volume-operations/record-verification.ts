@@ -2,7 +2,7 @@ import type { VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { Verification } from "../state/backup-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
-import { originOf } from "../volume-operations/volume-sets.ts";
+import { originOf } from "./volume-sets.ts";
 
 /** Stores a verification that has passed. A failure withdraws an earlier result for the same backup. */
 export function recordVerification(turn: Turn, { sets }: VolumeOperationRecord, hasPassed: boolean): void {

@@ -1,9 +1,10 @@
 /** Decides which releases have worked, and which one a rollback returns to. */
 import type { App } from "../runspec/app/app.ts";
+import { ancestorsOf } from "../runspec/path-id.ts";
 import { completionOf } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
-import { healthOf, lastHealthy } from "../versions/version-health.ts";
+import { healthOf, lastHealthy } from "./version-health.ts";
 
 /** Returns the releases of a group, oldest first. The outcome of the newest can still change after its deployment. */
 export function releasesOf(state: MarathonState, groupId: string): readonly KeptRelease[] {
@@ -52,4 +53,11 @@ export function rollbackTargetOf(releases: readonly KeptRelease[]): KeptRelease 
     if (later?.outcome === "succeeded") return later;
   }
   return undefined;
+}
+
+/** Returns the last successful release of the innermost group that has the app or named volume, and has releases. */
+export function releaseOf(state: MarathonState, target: string): KeptRelease | undefined {
+  const groups = ancestorsOf(target).toSorted((a, b) => b.length - a.length);
+  const releases = groups.map((id) => releasesOf(state, id)).find(({ length }) => length > 0);
+  return releases?.findLast(({ outcome }) => outcome === "succeeded");
 }
