@@ -3,18 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, realpathSync } from "node:fs";
 import { expect } from "vitest";
 import { importImage } from "../docker/image.ts";
-import {
-  addUser,
-  createCluster,
-  expectMembers,
-  healthyHosts,
-  ipsOf,
-  type Name,
-  on,
-  poll,
-  printTime,
-  provision,
-} from "./cluster.ts";
+import { addUser, healthyHosts, ipsOf, type Name, on, poll, printTime } from "./cluster.ts";
 
 /**
  * Stands in for the base image of the example's Dockerfile. The machines reach no mirror, so it already has the files of this host's
@@ -107,12 +96,6 @@ export async function sql(statement: string): Promise<string> {
   ).trim();
 }
 
-export async function startEmptyCluster(): Promise<void> {
-  await Promise.all([on.laptop.install(), ...[on.a, on.b, on.c].map((machine) => provision(machine))]);
-  await createCluster("master", "b", "c");
-  await expectMembers(["a", "b", "c"]);
-}
-
 export async function deployExample(): Promise<void> {
   importDebianImage(await on.laptop.startEngine());
   await on.laptop.run("mesolite team add ledger");
@@ -140,9 +123,8 @@ export async function machineOfPrimary(machines: readonly Name[]): Promise<Name>
 /**
  * Commits from a client on a machine before and during `work`, and until every connection commits again. Then checks that the database
  * has every acknowledged transaction.
- * @param counts false if a restore is going to discard some of them
  */
-export async function whileCommitting(what: string, from: Name, work: () => Promise<unknown>, counts = true): Promise<void> {
+export async function whileCommitting(what: string, from: Name, work: () => Promise<unknown>): Promise<void> {
   on[from].write("load.py", load);
   const container = (await on[from].run("docker ps --no-trunc | grep 'sleep infinity' | cut -c-12")).trim();
   const client = on[from].start(`exec docker exec -i ${container} sh -c 'echo $$ > /tmp/pid; exec python3' < load.py`);
@@ -167,7 +149,7 @@ export async function whileCommitting(what: string, from: Name, work: () => Prom
   }
   const gapsMs = receipts().map(({ atMs }, i, all) => atMs - (all[i - 1]?.atMs ?? atMs));
   console.log(`${gapsMs.length} commits; the longest time without one was ${Math.max(...gapsMs) / 1_000} s (target 60 s)`);
-  if (counts) committed.push(...receipts().map(({ id }) => id));
+  committed.push(...receipts().map(({ id }) => id));
   await expectEveryReceipt();
 }
 

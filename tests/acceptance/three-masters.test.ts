@@ -1,6 +1,7 @@
 // Three masters from the current `init`, which several teams share. Every scenario needs only "setup".
 import { describe } from "vitest";
 import { useMachines } from "./cluster.ts";
+import { databaseFailover } from "./scenarios/database-failover.ts";
 import { distantLaptop } from "./scenarios/distant-laptop.ts";
 import { mistakes } from "./scenarios/mistakes.ts";
 import { releases } from "./scenarios/releases.ts";
@@ -8,11 +9,12 @@ import { repairs } from "./scenarios/repairs.ts";
 import { setup } from "./scenarios/setup.ts";
 import { teams } from "./scenarios/teams.ts";
 
-useMachines(["a", "b", "c"], ["busybox", "chromium", "mpi", "pip"]);
+useMachines(["a", "b", "c"], ["busybox", "chromium", "mpi", "patroni", "pip"]);
 
 describe("setup", setup);
 describe("repairs", repairs);
 describe("mistakes", mistakes);
 describe("teams", teams);
 describe("releases", releases);
+describe("database failover", databaseFailover);
 describe("distant laptop", distantLaptop);

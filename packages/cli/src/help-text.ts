@@ -28,7 +28,7 @@ More commands
   Data         volumes, secret, image, registry, artifact, cp
   Network      services, networks, port-forward
   Monitoring   notify, top, events, history, usage
-  Machines     agents, join-token, leave, drain, undrain, rebalance
+  Machines     agents, join-token, leave, drain, undrain, rebalance, volume-disk
   Cluster      cluster upgrade, config, backup, restore, doctor, import, down
   Access       context, logout, user, team, session, token, can, certs
   Daemons      member, master, agent, marathon, dns, proxy

@@ -29,5 +29,6 @@ export function databaseFailover(): void {
     await expectReplication(machines);
     expect(await machineOfPrimary(machines)).not.toBe(lost);
     await expectEveryReceipt();
+    await inExample("mesolite remove -r /ledger --volumes --yes");
   });
 }

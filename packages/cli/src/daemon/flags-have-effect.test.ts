@@ -8,6 +8,7 @@ import { masterFlags } from "@mesolite/master-server/flags";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
 import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
 import { masterCoreFlags } from "@mesolite/master/core-flags";
+import { pruneSettings } from "@mesolite/service";
 import { expect, test } from "vitest";
 
 const packages = join(import.meta.dirname, "../../..");
@@ -48,6 +49,7 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
     new RegExp(`[fF]lags\\??\\.${name}\\b`).test(text) ||
     text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // One template reads both directions.
     (name.startsWith("backup_") && new RegExp(`setting\\("${name.slice(7)}"|\\b${name.slice(7)}: "`).test(text)) || // `repositorySettings` omits the prefix.
+    pruneSettings.some((setting) => name === `backup_prune_${setting}`) ||
     coreRows.some(([field, row]) => row.name === name && table.includes(row) && coreSources.includes(`.${field}`)) ||
     coreSources.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);
