@@ -57,7 +57,7 @@ const smokeTests = ["packages/sim/test/few-seeds.test.ts", "tests/install/ordina
 const longUnitTests = readFileSync("tests/long-unit-tests.txt", "utf8").match(/^[^#\s].*/gm) ?? [];
 
 /** `vi.mock` would leak through the module cache that the unit tests share, so these run with the smoke tests. */
-const mockingTests = ["packages/dns-server/src/network/{host-firewall,local-subnet}.test.ts"];
+const mockingTests = ["packages/host-network/src/network/{host-firewall,local-subnet}.test.ts"];
 
 const unit = {
   tags,

@@ -16,7 +16,7 @@ const packages = readdirSync(join(root, "packages"));
 const layers = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon", "membership"],
-  ["runtime", "net", "coordination", "zookeeper", "containers"],
+  ["runtime", "net", "coordination", "zookeeper", "host-network", "containers"],
   ["client", "service", "compose"],
   packages.filter((name) => name.endsWith("-server")),
   ["cluster", "sim"],
@@ -35,6 +35,8 @@ const sideways = new Set([
   "allocator>resources",
   "allocator>wire",
   "coordination>zookeeper",
+  "host-network>runtime",
+  "containers>host-network",
   "containers>net",
   "containers>runtime",
   "service>client",

@@ -1,5 +1,5 @@
 /** What the daemons agree on about the cluster network, which gives each container its own address (ADR 33). */
-import { formatIpv4, type Ipv4Range } from "./ipv4-range.ts";
+import { formatIpv4, type Ipv4Range, parseRange } from "./ipv4-range.ts";
 
 /** A machine's part of the cluster network. The member daemon or `mesolite up` writes it to the file in `--cluster_network`. */
 export interface MachineNetwork {
@@ -122,3 +122,12 @@ export interface AddressLease extends LeaseRequest {
  * the parameter rejects the task, and no team's policy allows it in a definition.
  */
 export const sidecarParameter = "mesolite-sidecar";
+
+/** WireGuard occupies its port on all addresses, so the echo that tests the link uses the next one. */
+export function linkEchoAddress({
+  subnet,
+  port = 0,
+}: Pick<NetworkMachine, "subnet" | "port">): { readonly address: string; readonly port: number } | undefined {
+  const range = parseRange(subnet);
+  return range && { address: gatewayAddress(range), port: (port % 65_535) + 1 };
+}

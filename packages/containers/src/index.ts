@@ -52,5 +52,5 @@ export { isAccessGroup } from "./sandbox/access-group.ts";
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";
 export { withDecryptedSecrets, type SecretOptions } from "./secrets/decrypt-secrets.ts";
 export * from "./scripted/index.ts";
-export { isAddressOrRange } from "./isolators/ports/filter-script.ts";
+export { isAddressOrRange } from "@mesolite/host-network";
 export { PrivatePortsIsolator } from "./isolators/ports/private-ports-isolator.ts";

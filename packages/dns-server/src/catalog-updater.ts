@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { serviceDomain, type ServiceWatcher, vipDomain } from "@mesolite/api";
 import type { MarathonClient } from "@mesolite/client";
-import type { Log } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
-import { CacheFile, type FollowedService, followServices, type ServiceFollower, TimeSlices } from "@mesolite/service/discovery";
+import type { VirtualIps } from "@mesolite/host-network/vips";
+import { type Log, ThrottledLog, TimeSlices } from "@mesolite/runtime";
+import { CacheFile, type FollowedService, followServices, type ServiceFollower } from "@mesolite/service/discovery";
 import { bareHost } from "@mesolite/net";
 import { clusterLines, parseClusterLines } from "./cluster/cluster-cache.ts";
 import type { ClusterState } from "./cluster/cluster-table.ts";
@@ -16,7 +16,6 @@ import type { NetworkManager } from "./network/network-manager.ts";
 import { Catalog } from "./records/catalog.ts";
 import { PortLists } from "./resolver/port-lists.ts";
 import type { DnsSettings } from "./settings/dns-settings.ts";
-import type { VirtualIps } from "./vips/virtual-ips.ts";
 
 export interface CatalogUpdaterParts {
   readonly settings: DnsSettings;

@@ -1,20 +1,22 @@
 import { isDeepStrictEqual } from "node:util";
 import { daemonAddress, type Ipv4Range, parseRange, rangeContains } from "@mesolite/base";
-import { type Log, StartError } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
-import type { LocalNetwork } from "./network/local-network.ts";
+import { type LocalNetwork, openNftablesBalancer } from "@mesolite/host-network/network";
+import {
+  type Balancer,
+  PortTable,
+  type Probing,
+  ProbingBalancer,
+  removeRange,
+  usablePorts,
+  VipAddresses,
+  type VipService,
+  type VirtualIps,
+} from "@mesolite/host-network/vips";
+import { forEachInSlices, type Log, StartError, ThrottledLog } from "@mesolite/runtime";
 import { publishedRange, unpublishResolver } from "./resolver/resolver-files.ts";
-import { type Balancer, usablePorts } from "./vips/balancer.ts";
 import { LoopbackBalancer } from "./vips/loopback-balancer.ts";
-import { openNftablesBalancer } from "./network/nftables-balancer.ts";
-import { PortTable } from "./vips/port-table.ts";
-import { type Probing, ProbingBalancer } from "./vips/probing-balancer.ts";
-import { removeRange } from "./vips/range-state.ts";
-import { forEachInSlices } from "./vips/for-each-in-slices.ts";
-import { VipAddresses } from "./vips/vip-addresses.ts";
 import type { VipFlags } from "./vips/vip-flags.ts";
 import { VipStore } from "./vips/vip-store.ts";
-import type { VipService, VirtualIps } from "./vips/virtual-ips.ts";
 
 export interface VirtualIpsOptions {
   readonly flags: VipFlags;

@@ -2,6 +2,7 @@ import { randomInt } from "node:crypto";
 import { isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Random } from "@mesolite/base";
+import { probeTcp, type Probing, resolverAddress } from "@mesolite/host-network/vips";
 import type { Log } from "@mesolite/runtime";
 import { Cleanup, clusterNetworkFile, type Daemon, notifySystemd, OptionalParts, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
@@ -22,8 +23,6 @@ import { ConfiguredListeners, listInterfaces } from "./transport/configured-list
 import { DnsListeners } from "./transport/dns-listeners.ts";
 import { defaultTcpLimits } from "./transport/tcp-connections.ts";
 import { cleanUpAndExit, openVirtualIps } from "./open-virtual-ips.ts";
-import { probeTcp, type Probing } from "./vips/probing-balancer.ts";
-import { resolverAddress } from "./vips/vip-addresses.ts";
 
 export interface DnsDaemon extends Daemon {
   /** The DNS port. `url` is that of the HTTP API, if it is enabled. */

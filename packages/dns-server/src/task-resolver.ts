@@ -1,14 +1,11 @@
 import type { Ipv4Range } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
+import { addRoutes, checkRangeIsFree, type Lock, resolverAddress, loadRestartGrace, tryLock } from "@mesolite/host-network/vips";
 import { type Log, StartError } from "@mesolite/runtime";
 import { OutageLog } from "@mesolite/service";
 import { removePreviousRange } from "./open-virtual-ips.ts";
-import { addRoutes, checkRangeIsFree, type Lock, tryLock } from "./vips/range-state.ts";
-import { runTool } from "./vips/run-tool.ts";
-import { resolverAddress } from "./vips/vip-addresses.ts";
 import type { VipFlags } from "./vips/vip-flags.ts";
 import { publishResolver, suspendResolver } from "./resolver/resolver-files.ts";
-import { restartGraceScript } from "./vips/restart-grace.ts";
 
 export interface TaskResolverOptions {
   readonly flags: VipFlags;
@@ -127,6 +124,6 @@ async function addResolverRoute(range: Ipv4Range): Promise<void> {
 }
 
 async function allowRestart(range: Ipv4Range, log: Log): Promise<void> {
-  const loaded = await runTool("nft", [restartGraceScript(range)]);
+  const loaded = await loadRestartGrace(range);
   if (!loaded.ok) log.info(`Lookups in tasks fail instead of waiting while the DNS server restarts: ${loaded.error}`);
 }

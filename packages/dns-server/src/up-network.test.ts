@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { must, parseRange } from "@mesolite/base";
+import { toolEnv } from "@mesolite/host-network";
 import { expect, onTestFinished, test } from "vitest";
 import { tempDir } from "../test/test-server.ts";
 import { publishResolver } from "./resolver/resolver-files.ts";
-import { toolEnv } from "./vips/run-tool.ts";
 import { claimUpNetwork, removeUpNetwork, upResolverDir } from "./up-network.ts";
 
 // Only root claims a range on the machine.

@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { errorMessage, type Ipv4Range, must, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
+import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "@mesolite/host-network/vips";
 import { makeDirectory } from "@mesolite/runtime";
 import {
   claimUpBridge,
@@ -17,7 +18,6 @@ import {
   type UpSlot,
 } from "./network/up-bridge.ts";
 import { publishedRange, publishResolver, suspendResolver, unpublishResolver } from "./resolver/resolver-files.ts";
-import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "./vips/range-state.ts";
 
 export { type UpBridgeOptions, upNetworkFile };
 

@@ -1,10 +1,8 @@
 import { parseRange } from "@mesolite/base";
+import { accessOf, LeaseTable, MemberTable } from "@mesolite/host-network/network";
 import { clusterAgentOf, ClusterTable } from "../src/cluster/cluster-table.ts";
 import { clusterTaskOf } from "../src/cluster/cluster-task.ts";
-import { accessOf } from "../src/network/access.ts";
 import { replaceMembers, updateMembers } from "../src/network/follow-members.ts";
-import { LeaseTable } from "../src/network/lease-table.ts";
-import { MemberTable } from "../src/network/member-table.ts";
 import { agent } from "./fake-master.ts";
 import { leasedTask, leaseRequest } from "./network-fixtures.ts";
 

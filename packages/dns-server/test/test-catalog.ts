@@ -1,4 +1,5 @@
 import { parseRange, Random } from "@mesolite/base";
+import { PortTable } from "@mesolite/host-network/vips";
 import { silentLog } from "@mesolite/runtime";
 import packet from "dns-packet";
 import { clusterAgentOf, clusterFrameworkOf } from "../src/cluster/cluster-table.ts";
@@ -6,7 +7,6 @@ import { clusterTaskOf } from "../src/cluster/cluster-task.ts";
 import { Catalog } from "../src/records/catalog.ts";
 import { Responder } from "../src/responder.ts";
 import { dnsSettingsOf } from "../src/settings/dns-settings.ts";
-import { PortTable } from "../src/vips/port-table.ts";
 import { queryOf, summaryOf } from "./dns-client.ts";
 import { agent, framework } from "./fake-master.ts";
 import { flagsOf } from "./test-server.ts";

@@ -1,10 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { silentLog } from "@mesolite/runtime";
 import { parseDaemonFlags } from "@mesolite/service/define-service";
 import packet from "dns-packet";
 import { expect, onTestFinished } from "vitest";
+import { tempDir } from "../../host-network/test/network-fixtures.ts";
 import { startDns } from "../src/server.ts";
 import { dnsService } from "../src/service.ts";
 import { DnsListeners } from "../src/transport/dns-listeners.ts";
@@ -12,11 +10,7 @@ import { queryOf, sendUdp, summaryOf } from "./dns-client.ts";
 
 export const poll = (read) => expect.poll(read, { interval: 5, timeout: 20_000 });
 
-export function tempDir() {
-  const dir = mkdtempSync(join(tmpdir(), "dns-server-"));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-  return dir;
-}
+export { tempDir };
 
 export function flagsOf(given) {
   const argv = Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));

@@ -18,11 +18,10 @@ import {
 } from "@mesolite/marathon";
 import { contentUses } from "@mesolite/marathon/stored-content";
 import { createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
-import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
+import { type CoreRunner, nodeEnv, readTextFile, runCore, ThrottledLog } from "@mesolite/runtime";
 import {
   asMarathonError,
   type AuditLog,
-  trackWork,
   buildInfo,
   type HttpAuthenticator,
   OutageLog,
@@ -32,7 +31,7 @@ import {
   StartError,
   type Term,
   type TermStart,
-  ThrottledLog,
+  trackWork,
   watchMasters,
   watchSetting,
 } from "@mesolite/service";

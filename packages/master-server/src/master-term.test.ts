@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { defaultMasterFlags } from "@mesolite/master";
 import { type LibprocessNode, openLibprocessNode } from "@mesolite/net";
-import { silentLog } from "@mesolite/runtime";
-import { memoryStore, ThrottledLog } from "@mesolite/service";
+import { silentLog, ThrottledLog } from "@mesolite/runtime";
+import { memoryStore } from "@mesolite/service";
 import { afterEach, expect, test, vi } from "vitest";
 import { MasterTerm } from "./master-term.ts";
 

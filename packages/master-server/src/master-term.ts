@@ -11,28 +11,28 @@ import {
 import { type Acls, AuthenticationServer, type Credentials, viewersOf } from "@mesolite/http-api";
 import type { LibprocessMessage, LibprocessNode } from "@mesolite/net";
 import {
-  recordingLimits,
   type CoreRunner,
+  hostOfPid,
   type Log,
   mesosVersion,
   nodeEnv,
   recordCore,
   type RecordedCore,
+  recordingLimits,
   recordingName,
   runCore,
+  type ThrottledLog,
 } from "@mesolite/runtime";
 import {
   derivedFrom,
   encodeInternal,
   EventStreams,
   hmacMd5,
-  hostOfPid,
   PendingReplies,
   readAuthenticatee,
   type Reloading,
   type Term,
   type TermStart,
-  type ThrottledLog,
   watchSetting,
 } from "@mesolite/service";
 import { type MasterInfo, scheduler } from "@mesolite/wire";

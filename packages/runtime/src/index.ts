@@ -7,6 +7,8 @@ export * from "./read-text-file.ts";
 export * from "./run-core.ts";
 export * from "./start-error.ts";
 export * from "./step-batch.ts";
+export * from "./throttled-log.ts";
+export * from "./time-slices.ts";
 export * from "./timer-heap.ts";
 export * from "@mesolite/base/flags";
 export { didYouMean } from "./flags/usage.ts";

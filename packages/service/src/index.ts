@@ -89,7 +89,6 @@ export { logUncaughtErrors } from "./lifecycle/uncaught-errors.ts";
 export { LoggingToggle } from "./logging/logging-toggle.ts";
 export { type LogFlags, openLog } from "./logging/open-log.ts";
 export { OutageLog } from "./logging/outage-log.ts";
-export { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
 export { buildInfo } from "./release/build-info.ts";
 export { releasedFile } from "./release/released-file.ts";
 export { OptionalParts, optionalPartsDir, type PartRecord } from "./lifecycle/optional-parts.ts";
@@ -100,7 +99,7 @@ export { loadOrCreateSecretKey, parseSecretKeys, reloadingSecretKey } from "./se
 export { type ServerContext, startServer } from "./server-context.ts";
 export { diskShortage } from "./storage/disk-space.ts";
 export { InUseError, memoryStore, openStore } from "./storage/open-store.ts";
-export { linkEcho, linkEchoAddress, reachesOverLink } from "./link-echo.ts";
+export { linkEcho, reachesOverLink } from "./link-echo.ts";
 export { readTokenUses, tokenUsesSuffix } from "./audit/token-uses.ts";
 export { type HostFacts, hostFactsVariable, readFirewallRules } from "./host/host-facts.ts";
 export { SshPorts } from "./host/ssh-ports.ts";

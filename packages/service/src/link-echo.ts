@@ -1,19 +1,13 @@
 /** The datagrams that test the link of the cluster network. Each member daemon answers them on its gateway address. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { gatewayAddress, type NetworkMachine, parseRange } from "@mesolite/base";
+import { linkEchoAddress, type NetworkMachine } from "@mesolite/base";
 
 export const linkEcho = { request: "mesolite?", response: "mesolite!" } as const;
 
 const resendIntervalMs = 500;
 
 type End = Pick<NetworkMachine, "subnet" | "port">;
-
-/** WireGuard occupies its port on all addresses, so the echo uses the next one. */
-export function linkEchoAddress({ subnet, port = 0 }: End): { readonly address: string; readonly port: number } | undefined {
-  const range = parseRange(subnet);
-  return range && { address: gatewayAddress(range), port: (port % 65_535) + 1 };
-}
 
 /** Whether the member daemon of another machine responds over the link. Never rejects. */
 export async function reachesOverLink(own: End, other: End, timeoutMs: number): Promise<boolean> {

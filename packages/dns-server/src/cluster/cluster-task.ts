@@ -1,6 +1,8 @@
 /** Reduces a Mesos task to what its DNS records and virtual IPs need. The result is stored as JSON in the cluster cache. */
 import { isIP, isIPv4 } from "node:net";
 import { labelledNetworkId, maxNetworksPerContainer, networkIdOf, parseIpv4 } from "@mesolite/base";
+import type { TaskNetwork } from "@mesolite/host-network/network";
+import type { Protocol } from "@mesolite/host-network/vips";
 import { sharedJson, sharedText } from "@mesolite/service/discovery";
 import {
   type ContainerInfo,
@@ -11,7 +13,6 @@ import {
   type TaskState,
   type TaskStatus,
 } from "@mesolite/wire";
-import type { Protocol } from "../vips/virtual-ips.ts";
 
 export const ipSources = ["netinfo", "mesos", "docker", "host"] as const;
 export type IpSource = (typeof ipSources)[number];
@@ -30,12 +31,6 @@ export interface TaskVip {
   readonly port: number;
   readonly hostPort?: number | undefined;
   readonly containerPort?: number | undefined;
-}
-
-/** A task's address on the cluster network, and the IDs of its networks. */
-export interface TaskNetwork {
-  readonly address: string;
-  readonly ids: readonly string[];
 }
 
 export interface ClusterTask {

@@ -1,4 +1,4 @@
-import { TimeSlices } from "@mesolite/service/discovery";
+import { TimeSlices } from "@mesolite/runtime";
 import { AgentInfo, ByteQueue, master, Task } from "@mesolite/wire";
 import { clusterAgentOf, clusterFrameworkOf, type ClusterState } from "./cluster-table.ts";
 import { type ClusterTask, clusterTaskOf, isLive } from "./cluster-task.ts";

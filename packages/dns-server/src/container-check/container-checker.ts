@@ -3,14 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ContainerCheck, serviceDomain } from "@mesolite/api";
 import { isLoopback } from "@mesolite/base";
 import packet from "dns-packet";
-import { type LocalSubnet, outageText } from "../network/local-subnet.ts";
+import { type LocalSubnet, outageText } from "@mesolite/host-network/network";
+import { readLocalAddresses, resolverAddress, type VirtualIps } from "@mesolite/host-network/vips";
 import type { NetworkManager } from "../network/network-manager.ts";
 import type { TaskResolver } from "../task-resolver.ts";
 import { DnsListeners } from "../transport/dns-listeners.ts";
-import { readLocalAddresses } from "../vips/container-networks.ts";
-import { resolverAddress } from "../vips/vip-addresses.ts";
 import type { VipFlags } from "../vips/vip-flags.ts";
-import type { VirtualIps } from "../vips/virtual-ips.ts";
 import { firewallCommands, readRuleset } from "./firewall-rules.ts";
 import { type Bridge, type Destination, type ProbeContainer, withProbeContainer } from "./probe-container.ts";
 

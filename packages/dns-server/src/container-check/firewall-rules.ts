@@ -1,5 +1,5 @@
 /** Finds the firewalls of this machine, and writes the commands that let containers through them. */
-import { runTool } from "../vips/run-tool.ts";
+import { runTool } from "@mesolite/host-network";
 
 /** The output of `iptables -S` and `nft list chains`. */
 export interface Ruleset {

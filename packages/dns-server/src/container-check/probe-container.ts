@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { type AddressLease, formatIpv4, oneLine, parseIpv4 } from "@mesolite/base";
-import { runTool, toolEnv } from "../vips/run-tool.ts";
-import type { Protocol } from "../vips/virtual-ips.ts";
+import { runTool, toolEnv } from "@mesolite/host-network";
+import type { Protocol } from "@mesolite/host-network/vips";
 
 export interface Bridge {
   readonly device: string;

@@ -1,8 +1,8 @@
 /** Applies the master's stream to the member table. Call these functions after the cluster table has applied the same input. */
+import type { MemberTable } from "@mesolite/host-network/network";
 import type { master } from "@mesolite/wire";
 import type { ClusterState, ClusterTable } from "../cluster/cluster-table.ts";
 import type { TaskKey } from "../cluster/task-map.ts";
-import type { MemberTable } from "./member-table.ts";
 
 /** Yields after each agent. */
 export function* replaceMembers(members: MemberTable, cluster: ClusterTable, { agents }: ClusterState): Generator<void> {

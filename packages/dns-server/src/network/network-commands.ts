@@ -2,13 +2,10 @@
 import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { MachineNetwork } from "@mesolite/base";
+import { ensureRouting, LeaseFile, networkLayout, removeMachineNetwork } from "@mesolite/host-network/network";
 import { type Log, StartError } from "@mesolite/runtime";
 import { readMachineNetwork } from "@mesolite/service";
 import type { DnsFlags } from "../flags.ts";
-import { LeaseFile } from "./lease-file.ts";
-import { removeMachineNetwork } from "./local-network.ts";
-import { networkLayout } from "./network-layout.ts";
-import { ensureRouting } from "./routing.ts";
 
 /** Leases must outlive the server, even if it has no work directory. */
 export function networkDir({ work_dir, cluster_network }: DnsFlags): string {

@@ -1,17 +1,27 @@
 import { existsSync } from "node:fs";
 import { type AddressLease, err, type MachineNetwork, ok, type Result } from "@mesolite/base";
+import {
+  type AgentClaims,
+  checkedLine,
+  hasPorts,
+  LeaseFile,
+  type LeaseSocket,
+  type LocalNetwork,
+  LocalSubnet,
+  type LocalSubnetParts,
+  MemberTable,
+  networkLayout,
+  openLeaseSocket,
+  outageText,
+  parseCheckedLine,
+  removeMachineNetwork,
+  sharedRuns,
+} from "@mesolite/host-network/network";
+import { type Lock, tryLock } from "@mesolite/host-network/vips";
+import { watchRuleSet } from "@mesolite/host-network";
 import type { Log } from "@mesolite/runtime";
 import { type Reloading, watchSetting } from "@mesolite/service";
 import { CacheFile } from "@mesolite/service/discovery";
-import { type Lock, tryLock } from "../vips/range-state.ts";
-import { checkedLine, LeaseFile, parseCheckedLine } from "./lease-file.ts";
-import { type LeaseSocket, openLeaseSocket } from "./lease-socket.ts";
-import { type LocalNetwork, removeMachineNetwork } from "./local-network.ts";
-import { LocalSubnet, type LocalSubnetParts, outageText } from "./local-subnet.ts";
-import { type AgentClaims, MemberTable } from "./member-table.ts";
-import { networkLayout } from "./network-layout.ts";
-import { hasPorts } from "./routing.ts";
-import { sharedRuns } from "./shared-runs.ts";
 
 export interface NetworkManagerParts extends Pick<LocalSubnetParts, "resolver" | "isTarget"> {
   readonly file: Reloading<MachineNetwork | undefined>;
@@ -22,14 +32,11 @@ export interface NetworkManagerParts extends Pick<LocalSubnetParts, "resolver" |
   readonly log: Log;
 }
 
-/** Traffic stops for up to this time after a firewall reload. */
-const repairIntervalMs = 2_000;
-
 /** Follows the file in `--cluster_network`, and runs the subnet that it names. A failure is logged and retried. */
 export class NetworkManager implements LocalNetwork {
   readonly members = new MemberTable((address) => {
     this.subnet?.noteMember(address);
-    if (this.#timer) this.#cache.markStale();
+    if (this.#stopWatching) this.#cache.markStale();
   });
   subnet: LocalSubnet | undefined;
   /** Why containers cannot use the network. */
@@ -44,7 +51,7 @@ export class NetworkManager implements LocalNetwork {
   #subnetAtStop: LocalSubnet | undefined;
   #lock: Lock | undefined;
   #socket: LeaseSocket | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  /** Set while the manager runs. */
   #stopWatching: (() => void) | undefined;
 
   constructor(parts: NetworkManagerParts) {
@@ -71,15 +78,15 @@ export class NetworkManager implements LocalNetwork {
         if (agent) this.members.setAgent(agent, "unconfirmed");
       }
     });
-    this.#timer = setTimeout(() => void this.refresh(), repairIntervalMs);
-    this.#stopWatching = watchSetting(this.#parts.file, () => void this.refresh());
+    const refresh = (): void => void this.refresh();
+    const stops = [watchRuleSet(refresh), watchSetting(this.#parts.file, refresh)];
+    this.#stopWatching = () => stops.forEach((stop) => stop());
     await this.refresh();
   }
 
   async stop(): Promise<void> {
     this.#stopWatching?.();
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#stopWatching = undefined;
     await this.refresh();
     this.#subnetAtStop = this.subnet;
     await this.#close();
@@ -91,8 +98,7 @@ export class NetworkManager implements LocalNetwork {
   }
 
   async #refresh(): Promise<void> {
-    if (!this.#timer) return;
-    clearTimeout(this.#timer);
+    if (!this.#stopWatching) return;
     const network = this.current;
     if (network !== this.#applied) await this.#change(network);
     const served = network ? await this.#serve(network) : ok(undefined);
@@ -102,7 +108,6 @@ export class NetworkManager implements LocalNetwork {
       else this.#parts.log.warn(outageText(problem));
     }
     this.problem = problem;
-    this.#timer &&= setTimeout(() => void this.refresh(), repairIntervalMs);
   }
 
   async #change(network: MachineNetwork | undefined): Promise<void> {

@@ -1,8 +1,8 @@
 /** The cluster network of `mesolite up`: one subnet on a local bridge, without WireGuard. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { err, type Ipv4Range, type MachineNetwork, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
+import { runTool } from "@mesolite/host-network";
 import { replaceFileSync } from "@mesolite/runtime/replace-file";
-import { runTool } from "../vips/run-tool.ts";
 
 export interface UpBridgeOptions {
   readonly dockerSocket: string;
@@ -77,7 +77,7 @@ export async function removeUpBridge(slot: UpSlot): Promise<Result<void>> {
   const record = readRecord(slot);
   if (!record) return ok(undefined);
   const { removeEngineNetwork } = await import("@mesolite/containers");
-  const { removeMachineNetwork } = await import("./local-network.ts");
+  const { removeMachineNetwork } = await import("@mesolite/host-network/network");
   // The Engine refuses while a container is attached, and that container then keeps its isolation.
   const detached = await removeEngineNetwork(record.dockerSocket, record.network.bridge);
   const removed = detached.ok ? await removeMachineNetwork(record.network) : detached;

@@ -1,10 +1,10 @@
 import type { ServiceEndpoint } from "@mesolite/api";
+import type { LocalNetwork } from "@mesolite/host-network/network";
+import type { VirtualIps } from "@mesolite/host-network/vips";
 import type { FollowedService } from "@mesolite/service/discovery";
 import { type ClusterAgent, type ClusterFramework, ClusterTable } from "../cluster/cluster-table.ts";
 import type { ClusterTask } from "../cluster/cluster-task.ts";
 import { type TaskKey, TaskMap } from "../cluster/task-map.ts";
-import type { LocalNetwork } from "../network/local-network.ts";
-import type { VirtualIps } from "../vips/virtual-ips.ts";
 import { dcosTaskZone, dcosVipZone, zookeeperZone } from "./dcos-zones.ts";
 import { type BridgeListing, LocalBridges, readBridges } from "./local-bridges.ts";
 import { MesosZone, type MesosZoneSettings } from "./mesos-zone.ts";

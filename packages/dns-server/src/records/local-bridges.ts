@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { endianness } from "node:os";
 import { formatIpv4, type Ipv4Range, isLoopback, parseRange, rangeContains } from "@mesolite/base";
+import { containerBridge } from "@mesolite/host-network/vips";
 import { type ClusterTask, type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
 import { listInterfaces } from "../transport/configured-listeners.ts";
-import { containerBridge } from "../vips/container-networks.ts";
 
 export interface BridgeListing {
   /** The subnets of the container engines' bridges, in CIDR notation. */

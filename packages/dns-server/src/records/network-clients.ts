@@ -1,7 +1,7 @@
 import { serviceDomain, type ServiceEndpoint } from "@mesolite/api";
 import { type AddressLease, type Ipv4Range, parseRange, rangeContains } from "@mesolite/base";
+import type { LocalNetwork } from "@mesolite/host-network/network";
 import type { FollowedService } from "@mesolite/service/discovery";
-import type { LocalNetwork } from "../network/local-network.ts";
 import { isDnsName, relativeName } from "./dns-names.ts";
 import { groupDomainOf, isRunningMember, isServing, type NetworkServices } from "./network-services.ts";
 import { addressRecords, type Lookup, mergeRecords, noRecords, type RecordSet, type Zone } from "./record-set.ts";

@@ -1,12 +1,18 @@
 import { isIPv4 } from "node:net";
 import { type ServiceEndpoint, vipDomain } from "@mesolite/api";
 import { toLabel, toLabels } from "@mesolite/base";
+import {
+  allPorts,
+  PendingChanges,
+  type VipBackend,
+  type VipPort,
+  type VipService,
+  type VirtualIps,
+} from "@mesolite/host-network/vips";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
 import { type ClusterTask, taskAddresses } from "../cluster/cluster-task.ts";
 import type { TaskKey } from "../cluster/task-map.ts";
-import { PendingChanges } from "../vips/pending-changes.ts";
-import { allPorts, type VipBackend, type VipPort, type VipService, type VirtualIps } from "../vips/virtual-ips.ts";
 import { isDnsName } from "./dns-names.ts";
 import type { LocalBridges } from "./local-bridges.ts";
 import { NameIndex } from "./name-index.ts";

@@ -1,8 +1,8 @@
 /** The files in `--resolver_dir`, which the agent gives to tasks in place of the machine's own. */
 import { chmodSync, closeSync, constants, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { type Ipv4Range, parseRange, parseResolvConf, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
+import { resolverAddress } from "@mesolite/host-network/vips";
 import { makeDirectory } from "@mesolite/runtime";
-import { resolverAddress } from "../vips/vip-addresses.ts";
 
 const fileNames = ["resolv.conf", "nsswitch.conf"];
 /** Starts every published file. A file without it belongs to another program, as with `--resolver_dir=/etc`. */

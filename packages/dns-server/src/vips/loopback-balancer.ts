@@ -4,11 +4,8 @@
  */
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { type Ipv4Range, rangeContains } from "@mesolite/base";
-import type { Log } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
-import { type Balancer, weightedSlots } from "./balancer.ts";
-import type { ReadPorts } from "./port-table.ts";
-import type { VipBackend } from "./virtual-ips.ts";
+import { type Balancer, type ReadPorts, type VipBackend, weightedSlots } from "@mesolite/host-network/vips";
+import { type Log, ThrottledLog } from "@mesolite/runtime";
 
 /** Each listener takes one file descriptor and each connection two. The limits leave enough for the DNS server. */
 const maxListeners = 1024;

@@ -5,10 +5,9 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import type { Log } from "@mesolite/runtime";
-import { openStore, ThrottledLog } from "@mesolite/service";
-import { forEachInSlices } from "./for-each-in-slices.ts";
-import type { VipService } from "./virtual-ips.ts";
+import type { VipService } from "@mesolite/host-network/vips";
+import { forEachInSlices, type Log, ThrottledLog } from "@mesolite/runtime";
+import { openStore } from "@mesolite/service";
 
 export interface StoredVip {
   readonly address: string;

@@ -12,8 +12,7 @@ import {
   watchProtocol,
 } from "@mesolite/api";
 import type { ListeningSockets } from "@mesolite/net";
-import type { Log } from "@mesolite/runtime";
-import { TimeSlices } from "@mesolite/service/discovery";
+import { type Log, TimeSlices } from "@mesolite/runtime";
 import { blockedBy, type IsBlocked } from "./firewall.ts";
 import type { HostReader } from "./host-reader.ts";
 import { listenTcp, listenUdp, type Receive } from "./listen.ts";

@@ -10,10 +10,9 @@ import {
   type Refused,
 } from "@mesolite/http-api";
 import { clientAddress, hasGeneratedPassword, type HttpResponse, sessionHeader, textResponse } from "@mesolite/net";
-import type { Log } from "@mesolite/runtime";
+import { type Log, ThrottledLog } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
 import { toResponse } from "../http/table-responses.ts";
-import { ThrottledLog } from "../logging/throttled-log.ts";
 import type { OpenConnections } from "./open-connections.ts";
 
 /** The identity of a client: a principal, an executor, or neither if authentication is not required. */

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceEndpoint, type ServiceWatcher, watchProtocol, type WatchReport } from "@mesolite/api";
 import { ClientError, type MarathonClient, TimeoutBackoff } from "@mesolite/client";
-import type { Log } from "@mesolite/runtime";
+import { type Log, TimeSlices } from "@mesolite/runtime";
 import { OutageLog } from "../logging/outage-log.ts";
 import { CacheFile } from "./cache-file.ts";
 import {
@@ -12,7 +12,6 @@ import {
   type ServiceUpdate,
   Snapshot,
   type StoredService,
-  TimeSlices,
 } from "./followed-service.ts";
 import { parseServiceLines, serviceLines } from "./service-cache.ts";
 import { WatchReporter } from "./watch-reporter.ts";

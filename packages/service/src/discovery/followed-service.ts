@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { isSameJson } from "@mesolite/base";
 import type { ServiceDefinition, ServiceEndpoint, ServiceWatchEvent } from "@mesolite/api";
 import { sharedJson, sharedText } from "./shared-values.ts";
@@ -104,23 +103,4 @@ export function isServiceChange(value: unknown): value is ServiceChange {
     endpoints.every(isEndpoint) &&
     Array.isArray(removedEndpoints)
   );
-}
-
-const sliceMs = 5;
-
-/** The turn of the slice that is last in the queue. Concurrent jobs take turns, so that their slices do not add up to a long pause. */
-let lastTurn: Promise<void> = Promise.resolve();
-
-/** Divides long work into slices, between which the daemon serves its clients. */
-export class TimeSlices {
-  #endMs = performance.now() + sliceMs;
-
-  get isOver(): boolean {
-    return performance.now() >= this.#endMs;
-  }
-
-  async next(): Promise<void> {
-    await (lastTurn = lastTurn.then(() => nextTurn()));
-    this.#endMs = performance.now() + sliceMs;
-  }
 }

@@ -2,6 +2,6 @@
 export { marathonClientFlags } from "../flags/common-flags.ts";
 export { CacheFile } from "./cache-file.ts";
 export { type FollowOptions, followServices, type ServiceFollower } from "./follow-services.ts";
-export { type FollowedService, TimeSlices } from "./followed-service.ts";
+export type { FollowedService } from "./followed-service.ts";
 export { marathonClientFromFlags } from "./marathon-client-from-flags.ts";
 export { sharedJson, sharedText, SharedValues } from "./shared-values.ts";

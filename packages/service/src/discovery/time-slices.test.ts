@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { TimeSlices } from "@mesolite/runtime";
 import { expect, test } from "vitest";
-import { TimeSlices } from "./followed-service.ts";
 
 test("concurrent jobs get one slice per turn of the event loop, in rotation", async () => {
   const order: string[] = [];

@@ -1,6 +1,6 @@
 import type { RequestListener } from "node:http";
 import { type LibprocessMessage, type LibprocessNode, openLibprocessNode, originGuard } from "@mesolite/net";
-import { hostOfPid, type ThrottledLog } from "../logging/throttled-log.ts";
+import { hostOfPid, type ThrottledLog } from "@mesolite/runtime";
 import { decodeInternal, type NamedMessage } from "./internal-messages.ts";
 
 export interface LibprocessListenOptions {

@@ -5,11 +5,11 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
+import { runNft, runTool, tables as tableNames } from "@mesolite/host-network";
 import { findLink, type LinkFlags } from "./interfaces.ts";
 import { LinkFile, type LinkRecord } from "./link-file.ts";
 import { baseText, classText, isOurs, type Link, queueText, removeQueueText, removeTablesText, type Tables } from "./rules.ts";
 import { hostFraction } from "./guarantees.ts";
-import { run } from "./tools.ts";
 
 export interface LinkOptions {
   readonly runtimeDir: string;
@@ -71,8 +71,10 @@ export async function releaseLink(options: LinkOptions): Promise<Result<string |
   if (!before) return ok(undefined);
   const queue = await rootQueue(before.link);
   const removed =
-    queue.ok && queue.value && isOurs(queue.value) ? await run("tc", ["-batch", "-"], removeQueueText(before.link)) : ok("");
-  const tables = await run("nft", [], removeTablesText(tablesOf(options.tag)));
+    queue.ok && queue.value && isOurs(queue.value)
+      ? await runTool("tc", ["-batch", "-"], [removeQueueText(before.link)])
+      : ok("");
+  const tables = await runNft([removeTablesText(tablesOf(options.tag))]);
   releaseNetCls(`${options.hierarchy}/net_cls`, options.root, before);
   const failed = [removed, tables].find((one) => !one.ok);
   if (failed?.ok === false) return failed;
@@ -81,7 +83,7 @@ export async function releaseLink(options: LinkOptions): Promise<Result<string |
 }
 
 function tablesOf(tag: string): Tables {
-  return { known: `mesolite_${tag}`, held: `mesolite_${tag}_held` };
+  return { known: tableNames.trafficClasses(tag).name, held: tableNames.trafficLimits(tag).name };
 }
 
 async function missingTool(): Promise<string | undefined> {
@@ -89,7 +91,7 @@ async function missingTool(): Promise<string | undefined> {
     ["tc", "-V"],
     ["nft", "-v"],
   ] as const) {
-    const probed = await run(tool, [flag]);
+    const probed = await runTool(tool, [flag]);
     if (!probed.ok) return probed.error;
   }
   return undefined;
@@ -109,7 +111,7 @@ async function rootQueue(link: string): Promise<Result<Queue | undefined>> {
 }
 
 async function queuesOf(link: string): Promise<Result<readonly Queue[]>> {
-  const shown = await run("tc", ["-j", "qdisc", "show", "dev", link]);
+  const shown = await runTool("tc", ["-j", "qdisc", "show", "dev", link]);
   return shown.ok ? ok(JSON.parse(shown.value || "[]") as readonly Queue[]) : shown;
 }
 
@@ -132,16 +134,16 @@ async function queueProblem(link: string, isOwn: boolean): Promise<string | unde
 }
 
 async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Result<void>> {
-  const sorted = await run("nft", [], baseText(tables, link, version));
+  const sorted = await runNft([baseText(tables, link, version)]);
   if (!sorted.ok) return err(rulesProblem(sorted.error, version));
   const queue = await rootQueue(link.name);
   if (!queue.ok) return queue;
   if (queue.value && isOurs(queue.value)) return ok(undefined);
   const text = queueText(link) + classText(link, "machine", link.speed * hostFraction, link.speed);
-  const queued = await run("tc", ["-batch", "-"], text);
+  const queued = await runTool("tc", ["-batch", "-"], [text]);
   if (queued.ok) return ok(undefined);
   return err(
-    `cannot add an HTB queueing discipline to ${link.name}; the kernel needs sch_htb, which Debian's kernel includes (tc: ${queued.error})`,
+    `cannot add an HTB queueing discipline to ${link.name}; the kernel needs sch_htb, which Debian's kernel includes (${queued.error})`,
   );
 }
 
@@ -151,11 +153,11 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
  */
 export function rulesProblem(nftError: string, version: 1 | 2): string {
   if (/not permitted/i.test(nftError))
-    return `the agent is not permitted to change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
+    return `the agent is not permitted to change nftables rules; it needs CAP_NET_ADMIN (${nftError})`;
   if (!/could not process rule|not supported|cache initialization/i.test(nftError))
-    return `nft rejected the rules that classify packets by cgroup; the rules are known to work with nftables 1.0.6 and 1.1.3 (nft: ${nftError})`;
+    return `nft rejected the rules that classify packets by cgroup; the rules are known to work with nftables 1.0.6 and 1.1.3 (${nftError})`;
   const needs = `nf_tables${version === 2 ? " and nft_socket (Linux 5.13)" : ""}`;
-  return `this kernel cannot classify packets by cgroup; it needs ${needs}, which Debian's kernel includes (nft: ${nftError})`;
+  return `this kernel cannot classify packets by cgroup; it needs ${needs}, which Debian's kernel includes (${nftError})`;
 }
 
 /** The inode number of the host's root cgroup. Cgroup inode numbers are the same in every cgroup namespace. */

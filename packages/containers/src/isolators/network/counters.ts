@@ -1,7 +1,7 @@
 /** Parses the traffic counters of `nft` and `tc`, keyed by each container's class number. */
 import { err, ok, type Result } from "@mesolite/base";
+import { runTool } from "@mesolite/host-network";
 import { type Link, machineClass, minorOf, type Tables } from "./rules.ts";
-import { run } from "./tools.ts";
 
 export interface Count {
   readonly bytes: number;
@@ -74,8 +74,8 @@ export interface Counters {
 /** @returns an error if the qdisc or a table is missing */
 export async function readCounters({ name }: Link, { known }: Tables): Promise<Result<Counters>> {
   const [sent, counted] = await Promise.all([
-    run("tc", ["-s", "class", "show", "dev", name]),
-    run("nft", ["-j", "list", "sets", "table", "inet", known]),
+    runTool("tc", ["-s", "class", "show", "dev", name]),
+    runTool("nft", ["-j", "list", "sets", "table", "inet", known]),
   ]);
   if (!sent.ok) return sent;
   if (!counted.ok) return counted;

@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { runNft, runTool } from "@mesolite/host-network";
 import { bytesPerMbit, encryptedShare, guarantees, hostGuarantee, type Sharer } from "./guarantees.ts";
 import { ClassNumbers } from "./class-numbers.ts";
 import { type Count, type Counters, readCounters } from "./counters.ts";
@@ -23,7 +24,6 @@ import {
   removeClassText,
 } from "./rules.ts";
 import { type LinkOptions, nftRoot, reinstall, type ManagedLink } from "./acquire-link.ts";
-import { run } from "./tools.ts";
 
 export interface LinkRules {
   readonly egress: RateRule;
@@ -256,8 +256,8 @@ export class LinkShares {
     const deadMinors = this.#needsRebuild || this.#numbers.dead.size >= deadClassBatchSize ? [...this.#numbers.dead] : undefined;
     const [classes, rules] = [this.#classChanges(), this.#ruleChanges(deadMinors)];
     const [queued, sorted] = await Promise.all([
-      classes === "" ? undefined : run("tc", ["-force", "-batch", "-"], classes),
-      rules === "" ? undefined : run("nft", [], rules),
+      classes === "" ? undefined : runTool("tc", ["-force", "-batch", "-"], [classes]),
+      rules === "" ? undefined : runNft([rules]),
     ]);
     if (deadMinors) await this.#removeDead(deadMinors);
     this.#managed.file.update({ minors: this.#numbers.toRecord() });
@@ -270,7 +270,7 @@ export class LinkShares {
    */
   async #removeDead(dead: readonly number[]): Promise<void> {
     const text = dead.map((minor) => removeClassText(this.#managed.link, minor)).join("");
-    if (text !== "") await run("tc", ["-force", "-batch", "-"], text);
+    if (text !== "") await runTool("tc", ["-force", "-batch", "-"], [text]);
     for (const minor of dead) {
       this.#classes.delete(minor);
       this.#numbers.free(minor);

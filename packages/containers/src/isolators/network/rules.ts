@@ -12,6 +12,7 @@
  * A container with its own network namespace, as on Docker's bridge, is identified by its IP address instead, because the host
  * only forwards its packets.
  */
+import { deletionScript, priorities } from "@mesolite/host-network";
 
 /**
  * The handle of our qdisc ("Me" in ASCII), which distinguishes it from an operator's. It is also the major number of all classes.
@@ -118,11 +119,6 @@ function ratesText(rate: number, ceiling: number, whole: number, burst = 0): str
 }
 
 /**
- * The priorities of our nftables chains. They run just after the usual filter priority (0), so packets that an operator's
- * firewall drops are not counted against any container.
- */
-const priorities = { classify: 10, hold: 11, count: 12 } as const;
-/**
  * The depths in the cgroup v2 tree at which a container's cgroup is looked up. Depth 2 covers `mesos/ID`, `docker/ID` and
  * `system.slice/docker-ID.scope`. Depths 3 and 4 cover more deeply nested layouts.
  */
@@ -135,11 +131,11 @@ const levels = [2, 3, 4] as const;
 export function baseText(tables: Tables, { name }: Link, version: 1 | 2): string {
   const { known, held } = tables;
   const hooks = [
-    ["sent", "output", priorities.classify],
-    ["arrived", "input", priorities.classify],
-    ["passing", "forward", priorities.classify],
-    ["received", "input", priorities.count],
-    ["passed", "forward", priorities.count],
+    ["sent", "output", priorities.trafficClass],
+    ["arrived", "input", priorities.trafficClass],
+    ["passing", "forward", priorities.trafficClass],
+    ["received", "input", priorities.trafficCount],
+    ["passed", "forward", priorities.trafficCount],
   ] as const;
   const [out, into] = [`oifname "${name}"`, `iifname "${name}"`];
   const set = "meta priority set";
@@ -176,14 +172,14 @@ export function baseText(tables: Tables, { name }: Link, version: 1 | 2): string
     `add table inet ${held}`,
     `add map inet ${held} rates { type classid : verdict; }`,
     ...["input", "forward"].flatMap((hook) => [
-      `add chain inet ${held} ${hook} { type filter hook ${hook} priority ${priorities.hold}; policy accept; }`,
+      `add chain inet ${held} ${hook} { type filter hook ${hook} priority ${priorities.trafficLimit}; policy accept; }`,
       `add rule inet ${held} ${hook} ${into} meta priority vmap @rates`,
     ]),
   );
 }
 
 export function removeTablesText({ known, held }: Tables): string {
-  return lines(...[known, held].flatMap((table) => [`add table inet ${table}`, `delete table inet ${table}`]));
+  return [known, held].map((name) => deletionScript({ name, families: ["inet"] })).join("");
 }
 
 /**

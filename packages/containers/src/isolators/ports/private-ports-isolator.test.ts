@@ -24,11 +24,19 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
   const kernel = { rules: "", isBroken: false };
   const logged: string[] = [];
   const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t" } as const;
-  const isolator = new PrivatePortsIsolator({ ...defaults, log: (line) => logged.push(line), ...options }, async (script) => {
-    if (kernel.isBroken) return err("nft was not found");
-    if (!script.startsWith("list")) kernel.rules = script.includes("delete table") ? "" : script.replaceAll(",\n", ",");
-    return ok(kernel.rules);
-  });
+  const isolator = new PrivatePortsIsolator(
+    { ...defaults, log: (line) => logged.push(line), ...options },
+    async (parts, { isDryRun } = {}) => {
+      const script = parts.join("");
+      if (kernel.isBroken) return err("nft was not found");
+      const isLoad = script.includes("delete table");
+      if (!isLoad && kernel.rules === "") return err("Error: No such file or directory");
+      if (isDryRun) return err("Error: Device or resource busy");
+      if (isLoad) kernel.rules = script.includes("chain restrict") ? script : "";
+      else kernel.rules = kernel.rules.replace(/flush set[^]*/, "") + script;
+      return ok("");
+    },
+  );
   onTestFinished(async () => {
     await isolator.close();
     vi.useRealTimers();

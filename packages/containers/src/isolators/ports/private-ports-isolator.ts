@@ -18,10 +18,9 @@ import {
   restrictedPortsFileName,
   type Result,
 } from "@mesolite/base";
+import { isAddressOrRange, PortFilter, watchRuleSet } from "@mesolite/host-network";
 import type { LaunchPlan } from "../../launch-plan.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
-import { run } from "../network/tools.ts";
-import { filterScript, isAddressOrRange } from "./filter-script.ts";
 
 interface PrivatePortsOptions {
   /** `--private_ports` */
@@ -41,15 +40,9 @@ interface PrivatePortsOptions {
   readonly log: (message: string) => void;
 }
 
-type Nft = (script: string) => Promise<Result<string>>;
-
-/** The longest time until a change of the members applies, or deleted rules return. Each check runs nft once. */
-const checkIntervalMs = 2_000;
-
 export class PrivatePortsIsolator implements Isolator {
   readonly #options: PrivatePortsOptions;
-  readonly #nft: Nft;
-  readonly #table: string;
+  readonly #filter: PortFilter;
   readonly #containers = new Map<string, ContainerSpec>();
   /** All containers, because any of them can get an access rule. */
   readonly #all = new Map<string, ContainerSpec>();
@@ -61,16 +54,13 @@ export class PrivatePortsIsolator implements Isolator {
   #published = new Set<string>();
   readonly #problems = new Map<"rules" | "members", string | undefined>();
   #members: readonly string[] = [];
-  /** The digest of the rules that were applied last. Undefined while the kernel may have those of a previous process. */
-  #applied: string | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #stopWatching: (() => void) | undefined;
   #running: Promise<unknown> = Promise.resolve();
   #queued: Promise<Result<unknown>> | undefined;
 
-  constructor(options: PrivatePortsOptions, nft: Nft = (script) => run("nft", [], script)) {
+  constructor(options: PrivatePortsOptions, nft?: ConstructorParameters<typeof PortFilter>[2]) {
     this.#options = options;
-    this.#nft = nft;
-    this.#table = `mesolite_private_${options.ownerTag}`;
+    this.#filter = new PortFilter(options.ownerTag, options.log, nft);
   }
 
   /** Such an agent has no members on other machines. It binds the ports to its address, which requires no privileges. */
@@ -103,7 +93,7 @@ export class PrivatePortsIsolator implements Isolator {
 
   /** Call this when all containers are recovered. An earlier update would open the ports of the remaining ones. */
   async start(): Promise<void> {
-    this.#timer ??= setInterval(() => void this.#update(), checkIntervalMs).unref();
+    this.#stopWatching ??= watchRuleSet(() => void this.#update());
     await this.#update();
   }
 
@@ -112,12 +102,12 @@ export class PrivatePortsIsolator implements Isolator {
     this.#all.delete(containerId);
     const hadPorts = this.#containers.delete(containerId) || (spec && this.#restrictedPortsOf(spec).length > 0);
     this.#unlisted.delete(containerId);
-    if (hadPorts && this.#timer) await this.#update();
+    if (hadPorts && this.#stopWatching) await this.#update();
   }
 
   /** Leaves the rules in place, because the containers keep running. */
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#stopWatching?.();
     await this.#running;
   }
 
@@ -167,32 +157,15 @@ export class PrivatePortsIsolator implements Isolator {
       ...[...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec)),
       ...[...this.#all.values()].flatMap((spec) => this.#restrictedPortsOf(spec)),
     ];
-    if (ports.length === 0) return ok(await this.#deleteTable());
+    if (ports.length === 0) return ok(await this.#filter.clear());
     await this.#readMembers();
     const interfaces = await readdir("/proc/sys/net/ipv4/conf").catch(() => []);
-    const { script, digest } = filterScript(this.#table, {
+    return this.#filter.apply({
       ports,
       clients: [...this.#members, ...this.#options.clients],
       interfaces,
       bridge: this.#options.clusterNetwork?.current?.bridge,
     });
-    if (digest === this.#applied) {
-      const listed = await this.#nft(`list chain inet ${this.#table} version`);
-      if (listed.ok && listed.value.includes(digest)) return listed;
-      if (!this.#problems.get("rules"))
-        this.#options.log(`Restoring the nftables table ${this.#table}, which another program has changed`);
-    }
-    const applied = await this.#nft(script);
-    if (applied.ok) this.#applied = digest;
-    return applied;
-  }
-
-  /** A failure is retried only if this process has created the table, because the machine may have no nft. */
-  async #deleteTable(): Promise<void> {
-    if (this.#applied === "") return;
-    const isOwn = this.#applied !== undefined;
-    const deleted = await this.#nft(`${isOwn ? `add table inet ${this.#table}\n` : ""}delete table inet ${this.#table}`);
-    if (deleted.ok || !isOwn) this.#applied = "";
   }
 
   async #readList(name: string): Promise<readonly string[]> {

@@ -4,13 +4,20 @@ import { Readable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { err, errorMessage, ok, oneLine, type Result } from "@mesolite/base";
 
-const packages = { nft: "nftables", ip: "iproute2", tc: "iproute2", iptables: "iptables", conntrack: "conntrack" } as const;
+const packages = {
+  nft: "nftables",
+  ip: "iproute2",
+  tc: "iproute2",
+  iptables: "iptables",
+  conntrack: "conntrack",
+  nsenter: "util-linux",
+} as const;
 
 /** A daemon's PATH often lacks /sbin. */
 export const toolEnv = { PATH: `${process.env["PATH"] ?? "/usr/bin:/bin"}:/usr/sbin:/sbin`, LC_ALL: "C" };
 
 /** The timeout keeps a hung tool from blocking all later changes. */
-const options = { env: toolEnv, timeout: 60_000, maxBuffer: 16 * 2 ** 20 };
+const options = { env: toolEnv, timeout: 60_000, maxBuffer: 64 * 2 ** 20 };
 
 /**
  * @param input text for stdin. nft gets it through `cat`, because it cannot read from the socket that Node gives a child.
@@ -36,6 +43,22 @@ export function runTool(
       resolve(err(`cannot start ${tool}: ${errorMessage(error)}`)); // `spawn` throws if the machine is out of memory.
     }
   });
+}
+
+export interface NftOptions {
+  readonly isDryRun?: boolean;
+  readonly maxErrorChars?: number;
+}
+
+/** A shorter script is passed as an argument, which saves two processes. Linux allows 128 KiB. */
+const maxArgumentChars = 64 * 1024;
+
+/** Runs a script as one transaction. */
+export function runNft(script: readonly string[], { isDryRun, maxErrorChars }: NftOptions = {}): Promise<Result<string>> {
+  const flags = isDryRun ? ["--check"] : [];
+  return script.reduce((chars, part) => chars + part.length, 0) <= maxArgumentChars
+    ? runTool("nft", [...flags, "--", script.join("")], undefined, maxErrorChars)
+    : runTool("nft", [...flags, "-f", "/dev/stdin"], script, maxErrorChars);
 }
 
 const chunkLength = 64 * 1024;

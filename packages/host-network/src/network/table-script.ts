@@ -6,44 +6,22 @@
  */
 import { daemonAddress, gatewayAddress, parseRange } from "@mesolite/base";
 import { daemonUids } from "@mesolite/base/daemons";
-import { deleteTablesScript, filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
+import { connectionMarks, defaultBridges, packetMarks, priorities } from "../rule-set.ts";
+import type { NetworkLayout } from "./network-layout.ts";
 
-/** The bit of the connection mark by which the table of virtual IPs lets root reach a declared port. */
-const declaredPortMark = "0x20000000";
-/**
- * Marks a connection through a virtual IP to another machine, from a client outside the container's networks. It gets the gateway
- * as its source, so the other machine accepts it only on a mapped port.
- */
-const outsiderMark = "0x40000000";
-const defaultBridges = `{ "docker0", "podman0", "cni-podman0" }`;
+const engineBridges = `{ ${defaultBridges.map((name) => `"${name}"`).join(", ")} }`;
 const tcpIpHeaderBytes = 40;
 
-/** Replaces both tables by ones without containers. */
-export function tableScript(layout: NetworkLayout, resolver: string, version: number): string {
+/** Declares both tables without containers. */
+export function tableScript(layout: NetworkLayout, resolver: string): string {
   const { table, network } = layout;
   const subnets = [...new Set([network, ...network.machines].map(({ subnet }) => subnet))].flatMap(
     (one) => parseRange(one) ?? [],
   );
-  return `${deleteTablesScript(layout)}${bridgeTable(layout)}${ipTable(layout, resolver)}
+  return `${bridgeTable(layout)}${ipTable(layout, resolver)}
 add element ip ${table} gateways { ${subnets.map(gatewayAddress).join(", ")} }
 add element ip ${table} daemons { ${subnets.map(daemonAddress).join(", ")} }
-add element ip ${table} version { ${version} }
 `;
-}
-
-/** Makes a transaction fail if the table is an outdated copy, as after the reload of a saved ruleset. */
-export function versionScript({ table }: NetworkLayout, before: number, after: number): string {
-  return `delete element ip ${table} version { ${before} }\nadd element ip ${table} version { ${after} }\n`;
-}
-
-/** For a dry run, which takes constant time, unlike a listing. The deletion of a chain fails as long as a rule refers to it. */
-export function checkScript({ table }: NetworkLayout, version: number): string {
-  return `delete element ip ${table} version { ${version} }\ndelete chain ip ${table} refuse\ndelete chain bridge ${table} sent\n`;
-}
-
-/** @param errors the output of `checkScript` */
-export function isIntact(errors: string): boolean {
-  return errors.match(/Error:/g)?.length === 2 && errors.match(/busy/g)?.length === 2;
 }
 
 /**
@@ -56,13 +34,13 @@ function bridgeTable({ table, range, subnet, bridgeMac, portGroup }: NetworkLayo
   set senders { type ether_addr . ipv4_addr; }
   set macs { type ether_addr; }
   chain sent {
-    meta mark set meta mark | ${verifiedMark}
+    meta mark set meta mark | ${packetMarks.verified}
     ether daddr ${bridgeMac} ether saddr . ip saddr @senders accept
-    ether saddr @macs arp saddr ether . arp saddr ip @senders meta mark set meta mark | ${filteredMark} accept
+    ether saddr @macs arp saddr ether . arp saddr ip @senders meta mark set meta mark | ${packetMarks.filtered} accept
     drop
   }
   chain prerouting {
-    type filter hook prerouting priority -200;
+    type filter hook prerouting priority ${priorities.bridgeEntry};
     ether daddr ${bridgeMac} goto sent
     ether saddr @macs goto sent
     iifgroup ${portGroup} drop
@@ -71,12 +49,12 @@ function bridgeTable({ table, range, subnet, bridgeMac, portGroup }: NetworkLayo
     arp saddr ip ${subnet.text} drop
   }
   chain forward {
-    type filter hook forward priority 100;
+    type filter hook forward priority ${priorities.bridgeExit};
     ether saddr @macs ip daddr ${range.text} ether saddr set ${bridgeMac} accept
     ether saddr @macs drop
   }
   chain output {
-    type filter hook output priority -200;
+    type filter hook output priority ${priorities.bridgeEntry};
     ether saddr ${bridgeMac} ether daddr . ip daddr @senders accept
     ether saddr ${bridgeMac} ether type != arp drop
   }
@@ -89,17 +67,16 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
   // No device can have the name that stands in for a missing link.
   const [bridge, link] = [`"${network.bridge}"`, `"${network.link ?? "no/link"}"`];
   const ifOpen = (rule: string): string => (network.isolation ? "" : rule);
-  const mark = `meta mark set meta mark | ${filteredMark}`;
+  const mark = `meta mark set meta mark | ${packetMarks.filtered}`;
   const toMappedPort = "ip daddr . meta l4proto . th dport @mapped_ports";
   const fromMappedPort = "ip saddr . meta l4proto . th sport @mapped_ports";
   const icmpError = "meta l4proto icmp ct state related";
-  const declaredPort = `ct mark & ${declaredPortMark} != 0`;
-  const outsider = `ct mark & ${outsiderMark} != 0`;
+  const declaredPort = `ct mark & ${connectionMarks.declaredPort} != 0`;
+  const outsider = `ct mark & ${connectionMarks.outsider} != 0`;
   const newToRemote = `ct status & (dnat | confirmed) == dnat ip daddr ${range} ip daddr != ${subnet}`;
   // `refuse` uses ICMP after destination NAT, because br_netfilter sends a TCP reset without translating it back.
   // `source_nat` runs before the chains of virtual IPs and Docker. Translating a source to itself stops them from masquerading it.
   return `table ip ${table} {
-  set version { type mark; }
   set gateways { type ipv4_addr; }
   set daemons { type ipv4_addr; }
   set known { type ipv4_addr; }
@@ -110,7 +87,7 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
   map receivers { type ipv4_addr : verdict; }
   chain refuse {
     ct state invalid drop
-    ${newToRemote} ip saddr != @internal ct mark set ct mark | ${outsiderMark} accept
+    ${newToRemote} ip saddr != @internal ct mark set ct mark | ${connectionMarks.outsider} accept
     ct status dnat reject
     meta l4proto tcp reject with tcp reset
     reject
@@ -120,17 +97,17 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
     drop
   }
   chain check_origin {
-    type filter hook prerouting priority -300;
+    type filter hook prerouting priority ${priorities.origin};
     iif "lo" accept
-    iifname ${bridge} ip saddr ${subnet} meta mark & ${verifiedMark} != 0 accept
+    iifname ${bridge} ip saddr ${subnet} meta mark & ${packetMarks.verified} != 0 accept
     iifname ${link} ip saddr ${range} ip saddr != ${subnet} ip daddr ${subnet} accept
     iifname { ${bridge}, ${link} } drop
     ip saddr ${range} drop
-    ${ifOpen(`iifname ${defaultBridges} accept`)}
+    ${ifOpen(`iifname ${engineBridges} accept`)}
     ip daddr ${range} drop
   }
   chain enable_routes {
-    type filter hook prerouting priority -90;
+    type filter hook prerouting priority ${priorities.networkRoutes};
     ip saddr ${range} ${mark} accept
     ip daddr ${range} ${mark}
   }
@@ -150,11 +127,11 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
     ip daddr @internal goto refuse
     ip saddr != ${range} ct direction reply return
     ${ifOpen("ip saddr @gateways return")}
-    ${ifOpen(`iifname ${defaultBridges} return`)}
+    ${ifOpen(`iifname ${engineBridges} return`)}
     goto refuse
   }
   chain forward {
-    type filter hook forward priority -5;
+    type filter hook forward priority ${priorities.networkFilter};
     ip saddr != ${range} ip daddr != ${range} accept
     tcp flags & syn == syn tcp option maxseg size set ${network.mtu - tcpIpHeaderBytes}
     iifname != ${bridge} ${icmpError} accept
@@ -167,12 +144,12 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
     ip daddr ${subnet} jump to_container
     ip saddr ${subnet} accept
     ip daddr ${subnet} accept
-    ${ifOpen(`iifname ${defaultBridges} accept`)}
-    ${ifOpen(`oifname ${defaultBridges} ct direction reply accept`)}
+    ${ifOpen(`iifname ${engineBridges} accept`)}
+    ${ifOpen(`oifname ${engineBridges} ct direction reply accept`)}
     goto refuse
   }
   chain input {
-    type filter hook input priority -5;
+    type filter hook input priority ${priorities.networkFilter};
     iifname != { ${bridge}, ${link} } accept
     ${icmpError} accept
     ip daddr ${daemon} ct direction reply accept
@@ -195,7 +172,7 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
     ct state new drop
   }
   chain output {
-    type route hook output priority -90;
+    type route hook output priority ${priorities.networkRoutes};
     ip daddr != ${range} accept
     icmp type redirect drop
     ${mark}
@@ -209,12 +186,12 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
     goto refuse
   }
   chain check_exit {
-    type filter hook postrouting priority 70;
+    type filter hook postrouting priority ${priorities.networkExit};
     ip daddr ${range} oifname != { ${bridge}, ${link}, "lo" } drop
     ip saddr ${subnet} ip daddr != ${range} ct state invalid drop
   }
   chain source_nat {
-    type nat hook postrouting priority 80;
+    type nat hook postrouting priority ${priorities.networkSource};
     oif "lo" accept
     ip saddr ${subnet} ip daddr != ${range} masquerade
     ip daddr != ${range} accept

@@ -6,10 +6,8 @@
  * accepts a connection. The return of its machine is not enough, because a reboot ends all tasks.
  */
 import { connect } from "node:net";
-import type { Log } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
+import { forEachInSlices, type Log, ThrottledLog } from "@mesolite/runtime";
 import type { Balancer } from "./balancer.ts";
-import { forEachInSlices } from "./for-each-in-slices.ts";
 import { PendingChanges } from "./pending-changes.ts";
 import type { ReadPorts } from "./port-table.ts";
 import type { VipBackend, VipPort } from "./virtual-ips.ts";

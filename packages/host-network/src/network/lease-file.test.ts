@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { tempDir } from "../../test/test-server.ts";
+import { tempDir } from "../../test/network-fixtures.ts";
 import { LeaseFile } from "./lease-file.ts";
 
 test("the newest undamaged copy is read", async () => {

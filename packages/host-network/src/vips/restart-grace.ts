@@ -2,7 +2,9 @@
  * Hides a restart of the DNS server from tasks. While no socket is open, the kernel responds to a query with "port unreachable",
  * and the lookup fails immediately. This table drops those responses at the start of an outage, so that clients retry instead.
  */
-import type { Ipv4Range } from "@mesolite/base";
+import type { Ipv4Range, Result } from "@mesolite/base";
+import { NftTable } from "../nft-table.ts";
+import { priorities, tables } from "../rule-set.ts";
 import { resolverAddress } from "./vip-addresses.ts";
 
 /**
@@ -11,18 +13,11 @@ import { resolverAddress } from "./vip-addresses.ts";
  */
 const graceSeconds = 4;
 
-function tableOf(range: Ipv4Range): string {
-  return `table ip mesolite_resolver_${range.text.replaceAll(/\D/g, "_")}`;
-}
-
-export function deleteRestartGraceScript(range: Ipv4Range): string {
-  return `add ${tableOf(range)}\ndelete ${tableOf(range)}\n`;
-}
-
-/** The grace period starts with the first query that finds no socket. Running the script again allows another period. */
-export function restartGraceScript(range: Ipv4Range): string {
+/** The grace period starts with the first query that finds no socket. Loading the table again allows another period. */
+export function loadRestartGrace(range: Ipv4Range): Promise<Result<unknown>> {
+  const table = new NftTable(tables.resolver(range));
   // The raw expression is the destination port of the packet that the ICMP message quotes.
-  return `${deleteRestartGraceScript(range)}${tableOf(range)} {
+  const script = `table ip ${table.name} {
   set down { type ipv4_addr; flags dynamic; size 4; }
   set restarting { type ipv4_addr; flags dynamic, timeout; size 4; timeout ${graceSeconds}s; }
   chain refused {
@@ -30,9 +25,10 @@ export function restartGraceScript(range: Ipv4Range): string {
     ip saddr @restarting drop
   }
   chain output {
-    type filter hook output priority -10;
+    type filter hook output priority ${priorities.vipFilter};
     ip saddr ${resolverAddress(range)} icmp type destination-unreachable @th,240,16 53 jump refused
   }
 }
 `;
+  return table.load([script]);
 }

@@ -1,7 +1,9 @@
 /** Synchronizes the nftables table of a VIP range with the services. Only one change is in progress at a time. */
 import { err, type Ipv4Range, ok, type Result } from "@mesolite/base";
-import type { Log } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
+import { forEachInSlices, type Log, ThrottledLog } from "@mesolite/runtime";
+import { deletionScript, NftTable, watchRuleSet } from "../nft-table.ts";
+import { tables } from "../rule-set.ts";
+import { runNft } from "../run-tool.ts";
 import type { LocalNetwork } from "./local-network.ts";
 import { networkLayout } from "./network-layout.ts";
 import type { Balancer } from "../vips/balancer.ts";
@@ -15,17 +17,13 @@ import {
 } from "../vips/container-networks.ts";
 import { DeadConnections } from "../vips/dead-connections.ts";
 import { DrainingConnections, flowName } from "../vips/draining-connections.ts";
-import { emptyTableScript, pickChainScript, tableName, timeoutsScript, uplinkScript } from "../vips/nft-script.ts";
-import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "../vips/range-state.ts";
-import { runTool } from "../vips/run-tool.ts";
-import { forEachInSlices } from "../vips/for-each-in-slices.ts";
+import { emptyTableScript, pickChainScript, timeoutsScript, uplinkScript } from "../vips/nft-script.ts";
+import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tryLock } from "../vips/range-state.ts";
 import { PendingChanges } from "../vips/pending-changes.ts";
 import type { ReadPorts } from "../vips/port-table.ts";
 import { discardPort, type Probing } from "../vips/probing-balancer.ts";
 import { TableContent, Transaction } from "../vips/table-content.ts";
 
-/** How often the table is checked, and a failed change is retried. */
-const repairIntervalMs = 2000;
 /** Only every fifth check includes the routes and Docker's firewall, to save CPU on an idle machine. */
 const checksPerFullCheck = 5;
 
@@ -37,16 +35,16 @@ export async function openNftablesBalancer(
   log: Log,
 ): Promise<Result<Balancer>> {
   if (process.getuid?.() !== 0) return err("the DNS server does not run as root");
-  const [supported, free, state] = await Promise.all([
-    runTool("nft", ["--check", emptyTableScript(range) + pickChainScript(range, 2)]),
+  const [supported, free, exists] = await Promise.all([
+    runNft([deletionScript(tables.virtualIps(range)), emptyTableScript(range), pickChainScript(range, 2)], { isDryRun: true }),
     checkRangeIsFree(range),
-    tableState(range),
+    new NftTable(tables.virtualIps(range)).exists(),
   ]);
   if (!supported.ok) return supported;
   if (!free.ok) return free;
   const lock = await tryLock("daemon", range);
   if (!lock) return err(`another DNS server on this machine uses --vip_range=${range.text}`);
-  return ok(new NftablesBalancer(range, network, probing, lock, state !== "missing", log));
+  return ok(new NftablesBalancer(range, network, probing, lock, exists, log));
 }
 
 class NftablesBalancer implements Balancer {
@@ -57,7 +55,8 @@ class NftablesBalancer implements Balancer {
   readonly #warnings: ThrottledLog;
   readonly #draining: DrainingConnections;
   readonly #dead: DeadConnections | undefined;
-  readonly #timer: NodeJS.Timeout;
+  readonly #kernel: NftTable;
+  readonly #stopWatching: () => void;
   readonly #wanted = new Map<string, ReadPorts>();
   #changed = new PendingChanges<string>();
   #content: TableContent;
@@ -103,10 +102,11 @@ class NftablesBalancer implements Balancer {
         },
         remove: async (flow) => this.#warnOnError("reset the connections to a dead instance", await deleteStaleFlows(flow)),
       });
-    this.#timer = setInterval(() => {
+    this.#kernel = new NftTable(tables.virtualIps(range));
+    this.#stopWatching = watchRuleSet(() => {
       this.#isRepairDue = true;
       if (this.#hasFlushed) void this.flush();
-    }, repairIntervalMs).unref();
+    });
   }
 
   clientAddress(address: string): string {
@@ -134,7 +134,7 @@ class NftablesBalancer implements Balancer {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    clearInterval(this.#timer);
+    this.#stopWatching();
     this.#dead?.stop();
     await this.#lastPass;
     await this.#udpCleanup;
@@ -154,8 +154,8 @@ class NftablesBalancer implements Balancer {
   }
 
   async #repair(): Promise<void> {
-    if ((await tableState(this.#range)) !== "intact") {
-      this.#log.warn(`Another program has removed the rules of the nftables table ${tableName(this.#range)}; restoring them`);
+    if (!(await this.#kernel.check())) {
+      this.#log.warn(`Another program has removed the rules of the nftables table ${this.#kernel.name}; restoring them`);
       this.#table = "unknown";
       return;
     }
@@ -189,12 +189,12 @@ class NftablesBalancer implements Balancer {
     for (const device of await readUplinks(agents, local.value)) script.push(uplinkScript(this.#range, device));
     bridges.delete(this.#network?.current?.bridge ?? ""); // Its ports get hairpin mode with their lease.
     for (const bridge of bridges) this.#warnOnError(`enable hairpin mode on ${bridge}`, await enableHairpin(bridge));
-    const loaded = await runTool("nft", ["-f", "/dev/stdin"], script);
+    const loaded = await (isRebuild ? this.#kernel.load(script) : this.#kernel.change(script));
     if (!loaded.ok) return loaded;
     this.#table = "current";
     await forEachInSlices(transaction.draining, (change) => this.#draining.set(...change));
     await this.#configureBridges(isRebuild);
-    if (isRebuild) this.#warnOnError("extend the timeouts of connections", await runTool("nft", [timeoutsScript(this.#range)]));
+    if (isRebuild) this.#warnOnError("extend the timeouts of connections", await runNft([timeoutsScript(this.#range)]));
     if (transaction.mayHaveStaleFlows) this.#scheduleUdpCleanup();
     this.#dead?.schedule();
     return loaded;

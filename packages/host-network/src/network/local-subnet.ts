@@ -1,9 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { type AddressLease, err, type LeaseRequest, type MachineNetwork, ok, type Result } from "@mesolite/base";
-import type { Log } from "@mesolite/runtime";
-import { ThrottledLog } from "@mesolite/service";
+import { type Log, ThrottledLog } from "@mesolite/runtime";
+import { runTool } from "../run-tool.ts";
 import { deleteFlowsOf } from "../vips/conntrack.ts";
-import { runTool } from "../vips/run-tool.ts";
 import { type Access, accessOf } from "./access.ts";
 import { openHostFirewall } from "./host-firewall.ts";
 import type { LeaseFile } from "./lease-file.ts";

@@ -4,7 +4,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
-import { runTool, toolEnv } from "./run-tool.ts";
+import { runTool, toolEnv } from "../run-tool.ts";
 import type { Protocol } from "./virtual-ips.ts";
 
 export interface Flow {

@@ -1,5 +1,10 @@
 import { isSameJson, type NetworkMachine, parseRange, rangeContains, type Ipv4Range } from "@mesolite/base";
-import type { TaskNetwork } from "../cluster/cluster-task.ts";
+
+/** A task's address on the cluster network, and the IDs of its networks. */
+export interface TaskNetwork {
+  readonly address: string;
+  readonly ids: readonly string[];
+}
 
 /** A task's address and networks, as its agent has reported them. */
 export interface Claim extends TaskNetwork {

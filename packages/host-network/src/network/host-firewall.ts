@@ -5,9 +5,8 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
-import { err, type MachineNetwork, ok, oneLine, type Result } from "@mesolite/base";
-import { linkEchoAddress } from "@mesolite/service";
-import { runTool, toolEnv } from "../vips/run-tool.ts";
+import { err, linkEchoAddress, type MachineNetwork, ok, oneLine, type Result } from "@mesolite/base";
+import { runTool, toolEnv } from "../run-tool.ts";
 
 type Devices = Pick<MachineNetwork, "bridge" | "link">;
 

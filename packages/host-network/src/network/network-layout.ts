@@ -1,9 +1,5 @@
 import { daemonAddress, gatewayAddress, type Ipv4Range, type MachineNetwork, must, parseRange } from "@mesolite/base";
-
-/** The bit of the packet mark by which the filter shows that it is loaded. Packets without it have no route. */
-export const filteredMark = "0x10000000";
-/** The bit that shows that the bridge table has verified the sender of a frame. */
-export const verifiedMark = "0x08000000";
+import { tables } from "../rule-set.ts";
 
 /** The names and addresses of a machine's network in the kernel. They contain the range, so that clusters can share a machine. */
 export interface NetworkLayout {
@@ -34,11 +30,6 @@ export function networkLayout(network: MachineNetwork): NetworkLayout {
     bridgeMac: `02:4d${hex(subnet).replaceAll(/../g, ":$&")}`,
     portGroup: subnet.first >>> 1,
     sink: `mlsink${hex(range)}`,
-    table: `mesolite_network_${range.text.replaceAll(/\D/g, "_")}`,
+    table: tables.network(range).name,
   };
-}
-
-/** Adding a table first makes the deletion succeed if the table does not exist. */
-export function deleteTablesScript({ table }: NetworkLayout): string {
-  return ["ip", "bridge"].map((family) => `add table ${family} ${table}\ndelete table ${family} ${table}\n`).join("");
 }

@@ -1,9 +1,9 @@
 /** The settings outside the nftables table that containers on a bridge need in order to use virtual IPs. */
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { type Ipv4Range, isLoopback, ok, parseIpv4, type Result } from "@mesolite/base";
-import { forEachInSlices } from "./for-each-in-slices.ts";
+import { forEachInSlices } from "@mesolite/runtime";
+import { runTool } from "../run-tool.ts";
 import { tableName } from "./nft-script.ts";
-import { runTool } from "./run-tool.ts";
 import type { VipBackend } from "./virtual-ips.ts";
 
 /** The IPv4 addresses of this machine. */

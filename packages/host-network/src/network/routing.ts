@@ -11,8 +11,9 @@
 import { readFileSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import { err, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
-import { runTool } from "../vips/run-tool.ts";
-import { filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
+import { packetMarks } from "../rule-set.ts";
+import { runTool } from "../run-tool.ts";
+import type { NetworkLayout } from "./network-layout.ts";
 
 /** An unassigned routing protocol number. The routes of virtual IPs have 77. */
 const protocol = "proto 78";
@@ -51,7 +52,7 @@ function policyRules(layout: NetworkLayout): readonly { readonly listed: string;
   return [
     rule(79, "blackhole"),
     rule(78, `iif lo lookup ${unmarked}`),
-    rule(77, `fwmark ${filteredMark}/${filteredMark} lookup ${marked}`),
+    rule(77, `fwmark ${packetMarks.filtered}/${packetMarks.filtered} lookup ${marked}`),
   ];
 }
 
@@ -145,8 +146,8 @@ export function requireMarks({ network }: NetworkLayout, devices: readonly strin
     `priority 1 handle 1 bpf da bytecode "4,32 0 0 4294963220,69 0 1 ${Number(mark)},6 0 0 4294967295,6 0 0 2"`;
   const commands = devices.flatMap((device) => [
     `qdisc replace dev ${device} clsact`,
-    `filter replace dev ${device} egress protocol ip ${filter(filteredMark)}`,
-    ...(device === network.bridge ? [`filter replace dev ${device} ingress ${filter(verifiedMark)}`] : []),
+    `filter replace dev ${device} egress protocol ip ${filter(packetMarks.filtered)}`,
+    ...(device === network.bridge ? [`filter replace dev ${device} ingress ${filter(packetMarks.verified)}`] : []),
   ]);
   return runBatch("tc", commands);
 }

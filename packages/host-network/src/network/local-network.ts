@@ -1,9 +1,10 @@
 import { rm } from "node:fs/promises";
 import { type AddressLease, err, type MachineNetwork, type Result } from "@mesolite/base";
+import { NftTable } from "../nft-table.ts";
+import { tables } from "../rule-set.ts";
 import { tryLock } from "../vips/range-state.ts";
-import { runTool } from "../vips/run-tool.ts";
 import { closeHostFirewall } from "./host-firewall.ts";
-import { deleteTablesScript, networkLayout } from "./network-layout.ts";
+import { networkLayout } from "./network-layout.ts";
 import { removeRouting } from "./routing.ts";
 
 /** This machine's view of the cluster network. */
@@ -26,9 +27,8 @@ export async function removeMachineNetwork(network: MachineNetwork, keepsBridge 
     if (!unrouted.ok) return unrouted;
     await rm(network.leaseSocket, { force: true }).catch(() => {});
     const closed = await closeHostFirewall(network);
-    const deleted = await runTool("nft", [deleteTablesScript(layout)]);
-    // A machine without nftables has no tables.
-    return deleted.ok || !(await runTool("nft", ["--version"])).ok ? closed : deleted;
+    const deleted = await new NftTable(tables.network(layout.range)).remove();
+    return deleted.ok ? closed : deleted;
   } finally {
     await lock.release();
   }

@@ -1,8 +1,7 @@
 import { statSync } from "node:fs";
 import { err, ok } from "@mesolite/base";
 import { expect, onTestFinished, test } from "vitest";
-import { callSocket, leaseRequest } from "../../test/network-fixtures.ts";
-import { tempDir } from "../../test/test-server.ts";
+import { callSocket, leaseRequest, tempDir } from "../../test/network-fixtures.ts";
 import { openLeaseSocket } from "./lease-socket.ts";
 
 test("the socket is private, and passes on only valid requests", async () => {

@@ -6,10 +6,10 @@
  */
 import { createServer } from "node:net";
 import { err, type Ipv4Range, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
-import { deleteRestartGraceScript } from "./restart-grace.ts";
+import { NftTable } from "../nft-table.ts";
+import { tables } from "../rule-set.ts";
+import { runTool } from "../run-tool.ts";
 import { allowInDockerFirewall, routeToLoopback } from "./container-networks.ts";
-import { deleteTableScript, sentinelChain, tableName } from "./nft-script.ts";
-import { runTool } from "./run-tool.ts";
 import { resolverAddress } from "./vip-addresses.ts";
 
 /** An unassigned routing protocol number, which marks Mesolite's routes. */
@@ -61,13 +61,6 @@ export async function checkRangeIsFree(range: Ipv4Range): Promise<Result<void>> 
   return err(`--vip_range=${range.text} overlaps this machine's route to ${conflict.destination.text}: choose another range`);
 }
 
-/** Uses a dry run of a deletion, because every `nft list` command takes seconds when the maps are large. */
-export async function tableState(range: Ipv4Range): Promise<"intact" | "flushed" | "missing"> {
-  const deleted = await runTool("nft", ["--check", `delete chain ip ${tableName(range)} ${sentinelChain}`]);
-  if (deleted.ok) return "flushed";
-  return deleted.error.includes("busy") ? "intact" : "missing";
-}
-
 export interface Lock {
   release(): Promise<void>;
 }
@@ -94,11 +87,11 @@ export async function removeRange(range: Ipv4Range): Promise<Result<void>> {
     if (!routes.ok) return routes;
     const own = routes.value.filter((route) => belongsTo(range, route));
     // The range's route is added before the table, so it shows that firewall settings may exist even if the table was flushed.
-    if (own.length === 2 || (await tableState(range)) !== "missing") {
+    if (own.length === 2 || (await new NftTable(tables.virtualIps(range)).exists())) {
       const removed = await removeFirewallState(range, routes.value);
       if (!removed.ok) return removed;
     }
-    await runTool("nft", [deleteRestartGraceScript(range)]); // The resolver also works on a machine without nftables.
+    await new NftTable(tables.resolver(range)).remove();
     // The range's route goes first, because its source address is the resolver's.
     const ordered = own.toSorted((a, b) => b.destination.size - a.destination.size);
     const commands = ordered.map(({ destination }) => `route delete local ${destination.text} ${routeOptions}\n`);
@@ -114,5 +107,5 @@ async function removeFirewallState(range: Ipv4Range, routes: readonly Route[]): 
   const isShared = routes.some((route) => route.isOwn && route.destination.size > 1 && !belongsTo(range, route));
   if (!isShared) await routeToLoopback(false);
   const closed = await allowInDockerFirewall(range, []);
-  return closed.ok ? runTool("nft", [deleteTableScript(range)]) : closed;
+  return closed.ok ? new NftTable(tables.virtualIps(range)).remove() : closed;
 }

@@ -8,6 +8,7 @@
  * A connection that matches no port goes the same way through `all_ports`, `pick_all_N` and `all_backends`.
  */
 import { type Ipv4Range, rangeContains } from "@mesolite/base";
+import { connectionMarks, priorities, tables } from "../rule-set.ts";
 import type { SlotChange } from "./slot-table.ts";
 import { resolverAddress } from "./vip-addresses.ts";
 import type { Protocol, VipPort } from "./virtual-ips.ts";
@@ -17,23 +18,11 @@ export interface PortChange extends SlotChange, Omit<VipPort, "backends"> {
   readonly exists: boolean;
 }
 
-/** The conntrack mark by which the cluster network's filter lets this machine's root through to a declared port. */
-const rootMark = 0x2000_0000;
-
-/** The name contains the range, so that several clusters can share a machine. */
 export function tableName(range: Ipv4Range): string {
-  return `mesolite_vips_${range.text.replaceAll(/\D/g, "_")}`;
+  return tables.virtualIps(range).name;
 }
 
-/** A chain that a rule refers to. Deleting it fails with EBUSY exactly as long as the table and its rules exist. */
-export const sentinelChain = "reject_unserved";
-
-/** Adding the table first makes the deletion succeed if the table does not exist. */
-export function deleteTableScript(range: Ipv4Range): string {
-  return `add table ip ${tableName(range)}\ndelete table ip ${tableName(range)}\n`;
-}
-
-/** Replaces the table by one without services. */
+/** Declares the table without services. */
 export function emptyTableScript(range: Ipv4Range): string {
   const destination = "ip daddr . meta l4proto . th dport";
   const backendMap = (protocol: Protocol): string =>
@@ -45,7 +34,7 @@ export function emptyTableScript(range: Ipv4Range): string {
   // It does not apply to backends on the cluster network, whose own table has already chosen the source.
   // A UDP server on this machine that listens on all addresses responds from the address closest to the client. Its clients
   // therefore get the server's own address as their source, so that the response matches the flow.
-  return `${deleteTableScript(range)}table ip ${tableName(range)} {
+  return `table ip ${tableName(range)} {
   map services { type ipv4_addr . inet_proto . inet_service : verdict; }
   ${backendMap("tcp")}
   ${backendMap("udp")}
@@ -54,12 +43,12 @@ export function emptyTableScript(range: Ipv4Range): string {
   set outside_range { type ipv4_addr . inet_proto . inet_service; }
   set uplinks { type ifname; }
   chain from_root {
-    ct mark set ct mark | ${rootMark}
+    ct mark set ct mark | ${connectionMarks.declaredPort}
     ${destination} vmap @services
-    ct mark set ct mark ^ ${rootMark}
+    ct mark set ct mark ^ ${connectionMarks.declaredPort}
   }
   chain nat_output {
-    type nat hook output priority -110;
+    type nat hook output priority ${priorities.vipDestination};
     meta skuid 0 meta skgid 0 ip daddr ${range.text} jump from_root
     meta skuid 0 meta skgid 0 ${destination} @outside_range jump from_root
     ${destination} vmap @services
@@ -67,7 +56,7 @@ export function emptyTableScript(range: Ipv4Range): string {
     ${keepUnserved}
   }
   chain nat_prerouting {
-    type nat hook prerouting priority -110;
+    type nat hook prerouting priority ${priorities.vipDestination};
     meta iifkind "bridge" iifname != @uplinks ${destination} vmap @services
     meta iifkind "bridge" iifname != @uplinks ip daddr vmap @all_ports
     ${keepUnserved}
@@ -77,11 +66,11 @@ export function emptyTableScript(range: Ipv4Range): string {
     meta l4proto udp ct status dnat ct original ip daddr . meta l4proto . ct original proto-dst @outside_range snat to ip daddr
   }
   chain nat_input {
-    type nat hook input priority 90;
+    type nat hook input priority ${priorities.vipSource};
     goto local_backend
   }
   chain nat_postrouting {
-    type nat hook postrouting priority 90;
+    type nat hook postrouting priority ${priorities.vipSource};
     oif "lo" goto local_backend
     ct status dnat ct original ip daddr ${range.text} masquerade
     ct status dnat meta l4proto { tcp, udp } ct original ip daddr . meta l4proto . ct original proto-dst @outside_range masquerade
@@ -90,25 +79,25 @@ export function emptyTableScript(range: Ipv4Range): string {
     meta l4proto tcp reject with tcp reset
     reject
   }
-  chain ${sentinelChain} {
+  chain reject_unserved {
     ip daddr ${resolverAddress(range)} meta l4proto { tcp, udp } th dport 53 return
     ip daddr ${range.text} goto reject_now
     ${destination} @outside_range goto reject_now
   }
   chain filter_input {
-    type filter hook input priority -10;
-    ct state new jump ${sentinelChain}
+    type filter hook input priority ${priorities.vipFilter};
+    ct state new jump reject_unserved
   }
   chain filter_forward {
-    type filter hook forward priority -10;
-    ct state new meta iifkind "bridge" jump ${sentinelChain}
+    type filter hook forward priority ${priorities.vipFilter};
+    ct state new meta iifkind "bridge" jump reject_unserved
   }
   chain filter_output {
-    type filter hook output priority -10;
-    ct state new oif != "lo" jump ${sentinelChain}
+    type filter hook output priority ${priorities.vipFilter};
+    ct state new oif != "lo" jump reject_unserved
   }
   chain protect_loopback {
-    type filter hook prerouting priority -300;
+    type filter hook prerouting priority ${priorities.origin};
     meta iifkind "bridge" ip daddr 127.0.0.0/8 drop
     meta iifkind "bridge" ip saddr 127.0.0.0/8 drop
   }
@@ -131,11 +120,11 @@ export function timeoutsScript(range: Ipv4Range): string {
     meta l4proto udp ct timeout set "late_reply"
   }
   chain timeouts_output {
-    type nat hook output priority -111;
+    type nat hook output priority ${priorities.vipTimeouts};
     ${jumps}
   }
   chain timeouts_prerouting {
-    type nat hook prerouting priority -111;
+    type nat hook prerouting priority ${priorities.vipTimeouts};
     ${jumps}
   }
 }

@@ -1,0 +1,11 @@
+export { accessOf } from "./access.ts";
+export { checkedLine, LeaseFile, parseCheckedLine } from "./lease-file.ts";
+export { type LeaseSocket, openLeaseSocket } from "./lease-socket.ts";
+export { LeaseTable } from "./lease-table.ts";
+export { type LocalNetwork, removeMachineNetwork } from "./local-network.ts";
+export { LocalSubnet, type LocalSubnetParts, outageText } from "./local-subnet.ts";
+export { type AgentClaims, MemberTable, type TaskNetwork } from "./member-table.ts";
+export { networkLayout } from "./network-layout.ts";
+export { openNftablesBalancer } from "./nftables-balancer.ts";
+export { ensureRouting, hasPorts } from "./routing.ts";
+export { sharedRuns } from "./shared-runs.ts";
