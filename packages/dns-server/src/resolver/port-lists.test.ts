@@ -5,14 +5,14 @@ import { silentLog } from "@mesolite/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { PortLists } from "./port-lists.ts";
 
-function setUp() {
+function setUp(earlier = "") {
   const resolverDir = mkdtempSync(join(tmpdir(), "port-lists-"));
   onTestFinished(() => rmSync(resolverDir, { recursive: true }));
+  if (earlier) writeFileSync(join(resolverDir, "restricted-ports"), earlier);
   const isLocal = ({ agentId }) => agentId === "here";
   const lists = new PortLists({ resolverDir, isLoaded: () => true, localFilter: () => isLocal, log: silentLog });
   onTestFinished(() => lists.stop());
   return {
-    resolverDir,
     set: (id, fields?) => lists.update(id, fields && { id, routes: [], listeners: [], ...fields }),
     expectFile: (name) => expect.poll(() => readFileSync(join(resolverDir, name), "utf8")),
   };
@@ -38,15 +38,14 @@ test("lists this machine's unpublished host ports while they have an access rule
     extendedListeners: [guarded(4)],
     publishedPorts: ["31002/tcp"],
   });
-  await expectFile("restricted-ports").toBe("web.here 31001/tcp 31004/udp\n");
+  await expectFile("restricted-ports").toBe("web.here 31001/tcp 31004/udp /web\n");
   set("/web", { endpoints });
-  await expectFile("restricted-ports").toBe("");
+  await expectFile("restricted-ports").toBe("web.here /web\n");
   await expectFile("published-ports").toBe("");
 });
 
-test("drops a port whose rule was removed during a restart", async () => {
-  const { set, expectFile, resolverDir } = setUp();
-  writeFileSync(join(resolverDir, "restricted-ports"), "web.1 31001/tcp\n");
-  set("/web", {});
-  await expectFile("restricted-ports").toBe("");
+test("opens a port whose rule was removed during a restart", async () => {
+  const { set, expectFile } = setUp("web.1 31001/tcp /web\n");
+  set("/web", { endpoints: new Map([["web.1", { id: "web.1", agentId: "here", ports: [] }]]) });
+  await expectFile("restricted-ports").toBe("web.1 /web\n");
 });

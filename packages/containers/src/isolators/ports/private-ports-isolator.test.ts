@@ -23,7 +23,7 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
   writeFileSync(join(dir, "restricted-ports"), "web.1 31005/tcp 31006/udp\npod.1 31007/tcp\n");
   const kernel = { rules: "", isBroken: false };
   const logged: string[] = [];
-  const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t" } as const;
+  const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t", stateFile: join(dir, "state") } as const;
   const isolator = new PrivatePortsIsolator(
     { ...defaults, log: (line) => logged.push(line), ...options },
     async (parts, { isDryRun } = {}) => {
@@ -81,16 +81,29 @@ test.for([
 
 const restricted = { containerId: "a", environment: {}, taskId: "new.1", restrictedPorts: [portMappings[2]] };
 
-test("a restricted port is closed from before the launch until the list has dropped it", async () => {
+test("a restricted port is closed from before the launch until the list has its task without it", async () => {
   const { isolator, closed, membersFile } = setUp();
   await isolator.prepare({ spec: restricted });
   const seen = [closed()];
-  for (const list of ["", "new.1 31002/tcp\n", ""]) {
+  for (const list of ["", "new.1 31002/tcp\n", "", "new.1 /new\n"]) {
     writeFileSync(join(membersFile, "../restricted-ports"), list);
     await isolator.start();
     seen.push(closed());
   }
-  expect(seen).toEqual([...Array(3).fill("tcp_ports { 31002 }"), undefined]);
+  expect(seen).toEqual([...Array(4).fill("tcp_ports { 31002 }"), undefined]);
+});
+
+test("a restarted agent keeps the ports as they were, although the list has lost their tasks", async () => {
+  const first = setUp();
+  const specs = [restricted, { ...restricted, containerId: "b", taskId: "new.2", restrictedPorts: [portMappings[0]] }];
+  specs.push({ containerId: "c", environment: {}, taskId: "marathon-old.1", executorId: "marathon-old.1" });
+  writeFileSync(join(first.membersFile, "../restricted-ports"), "new.2 /new\nold.1 31009/tcp /old\n");
+  for (const one of specs) await first.isolator.prepare({ spec: one });
+  await first.isolator.start();
+  const { isolator, closed } = setUp({ stateFile: join(first.membersFile, "../state") });
+  for (const one of specs) isolator.recover(one);
+  await isolator.start();
+  expect(closed()).toBe("tcp_ports { 31002,31009 }");
 });
 
 test("a restricted port that was never listed opens when its container exits", async () => {

@@ -264,3 +264,25 @@ it("withoutClaims removes a claim from the expose field and from the labels", ()
     ":10000",
   ]);
 });
+
+describe("labels beside an access rule of expose", () => {
+  const allow = ["192.0.2.0/24"];
+  const served = (expose: object[]) => {
+    const web = labelled({ "0_VHOST": "a,b" }, { expose });
+    const { routes, listeners } = serviceDefinitionOf(web);
+    return [Object.fromEntries([...routes, ...listeners].map((rule) => [claimKeyOf(rule), rule.allow])), issuesOf(web)];
+  };
+
+  it("get a list of addresses that covers the whole port", () => {
+    expect(served([{ host: "a", allow }])).toEqual([{ "a/": allow, "b/": allow, ":10000": allow, ":10001": undefined }, []]);
+  });
+
+  it.each([
+    [{ host: "a", path: "/admin", allow }, ["a/admin", "a/", ":10001"]],
+    [{ host: "a", basicAuth: { secret: "users" } }, ["a/", ":10001"]],
+  ])("open no other way around %j", (entry, keys) => {
+    const [rules, issues] = served([entry]);
+    expect(Object.keys(rules)).toEqual(keys);
+    expect(issues).toEqual(["HAPROXY_0_VHOST bypassesRule", "HAPROXY_GROUP bypassesRule"]);
+  });
+});

@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { cluster } from "./cluster.ts";
+import { deploy } from "./named-app.ts";
+
+const [office, home] = ["192.0.2.0/24", "198.51.100.7"];
+const site = { host: "shop.test" };
+
+function afterChange(before: object[], after: object[]) {
+  const c = cluster(1);
+  for (const [cmd, expose] of Object.entries({ before, after })) {
+    deploy(c, { id: "/shop/web", cmd, portDefinitions: [{ port: 0 }], expose });
+    c.advance(30_000);
+  }
+  return c;
+}
+
+test.each([
+  [[site], [{ ...site, allow: [office] }], true],
+  [[site], [site, { ...site, path: "/admin", allow: [office] }], true],
+  [[], [{ listenPort: 10_005, allow: [office] }], true],
+  [[{ ...site, allow: [office, home] }], [{ ...site, allow: [office] }], true],
+  [[{ ...site, allow: [office] }], [{ ...site, allow: [office, home] }], false],
+  [[{ ...site, allow: [office] }], [{ ...site, allow: [office] }, { ...site, path: "/admin", allow: [office] }], false],
+  [[{ ...site, allow: [office] }], [site], false],
+])("a rollback to %j from %j has an objection: %s", (before, after, expected) => {
+  const { objections = [] } = afterChange(before, after).http("POST", "/v2/apps/shop/web/rollback?dryRun=true").json;
+  expect(objections.map(({ code }) => code)).toEqual(expected ? ["accessOpened"] : []);
+});
+
+test("only its own consent overrides the objection", () => {
+  const c = afterChange([site], [{ ...site, allow: [office] }]);
+  const rollBack = (accept: string) => c.http("POST", `/v2/apps/shop/web/rollback?enforce=true&accept=${accept}`).status;
+  expect([rollBack("downtime"), rollBack("openAccess")]).toEqual([409, 200]);
+});
