@@ -41,8 +41,9 @@ export const labelIssueFields = {
       "tooManyRoutes",
       "restrictsPort",
       "restrictsListener",
+      "bypassesRule",
     ],
-    "Why the label has no effect. `restrictsPort`: the label restricts access, so the proxies do not serve the port. `restrictsListener`: the proxies serve the port's hosts, but not its service port.",
+    "Why the label has no effect. `restrictsPort`: the label restricts access, so the proxies do not serve the port. `restrictsListener`: the proxies serve the port's hosts, but not its service port. `bypassesRule`: the host or service port would lead around an access rule of `expose`.",
   ),
 };
 

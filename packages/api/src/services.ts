@@ -179,6 +179,10 @@ const serviceFields = {
   replicaAlias: string(
     "The alias that stands only for the endpoint with this name. A DNS server of 0.4.0 resolves it to all.",
   ).optional(),
+  restrictedPorts: array(
+    integer("An index in `ports`."),
+    "The ports whose access rules belong to routes that another service holds.",
+  ).optional(),
   publishedPorts: array(
     string(),
     "The host ports that a Compose service publishes on its agents, such as `31053/udp`.",
@@ -341,7 +345,7 @@ export function isGuarded(rule: ServiceRoute | ServiceListener): boolean {
 /** Returns the indexes of the ports that are behind an access rule. */
 export function restrictedIndexesOf(service: ServiceDefinition): readonly number[] {
   const rules = [...service.routes, ...listenersOf(service)].filter(hasAccessRule);
-  return [...new Set(rules.map((rule) => rule.guardedPortIndex ?? rule.portIndex))];
+  return [...new Set([...rules.map((rule) => rule.guardedPortIndex ?? rule.portIndex), ...(service.restrictedPorts ?? [])])];
 }
 
 /** Returns an endpoint's host ports that only the cluster may reach because of an access rule, such as `31080/tcp`. */

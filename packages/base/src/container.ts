@@ -459,7 +459,10 @@ export const publishedPortsVariable = "MESOLITE_PUBLISHED_PORTS";
 /** The file in `--resolver_dir` that has the same information for tasks without the variable, in lines such as `/shop/dns 31053/udp`. */
 export const publishedPortsFileName = "published-ports";
 
-/** The file in `--resolver_dir` with the host ports behind access rules, in lines such as `TASK_OR_EXECUTOR_ID 31080/tcp 31081/tcp`. */
+/**
+ * The file in `--resolver_dir` with the host ports behind access rules, in lines such as `TASK_OR_EXECUTOR_ID 31080/tcp /shop/web`.
+ * A line without ports means that the rules have been removed.
+ */
 export const restrictedPortsFileName = "restricted-ports";
 
 export type HostPort = Pick<DockerPortMapping, "hostPort" | "protocol">;

@@ -155,7 +155,7 @@ export class CatalogUpdater {
     this.#portLists = new PortLists({
       resolverDir,
       log,
-      isLoaded: () => this.#hasServices(),
+      isLoaded: () => this.#hasServices() && this.marathon?.isConnected === true,
       localFilter: () => {
         const own = new Set(Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address)));
         const { agents } = catalog.cluster;

@@ -20,7 +20,14 @@ test.each([
   [[], [{ listenPort: 10_005, allow: [office] }], true],
   [[{ ...site, allow: [office, home] }], [{ ...site, allow: [office] }], true],
   [[{ ...site, allow: [office] }], [{ ...site, allow: [office, home] }], false],
-  [[{ ...site, allow: [office] }], [{ ...site, allow: [office] }, { ...site, path: "/admin", allow: [office] }], false],
+  [
+    [{ ...site, allow: [office] }],
+    [
+      { ...site, allow: [office] },
+      { ...site, path: "/admin", allow: [office] },
+    ],
+    false,
+  ],
   [[{ ...site, allow: [office] }], [site], false],
 ])("a rollback to %j from %j has an objection: %s", (before, after, expected) => {
   const { objections = [] } = afterChange(before, after).http("POST", "/v2/apps/shop/web/rollback?dryRun=true").json;

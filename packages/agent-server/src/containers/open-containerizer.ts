@@ -147,11 +147,14 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   const recover: Containerizer["recover"] = async (specs) => {
     const recovered = await all.recover(specs);
     await launching.uploads.recover(specs);
+    // This includes the containers of a Docker Engine that does not respond yet.
+    for (const spec of specs) privatePorts?.recover(spec);
     await privatePorts?.start();
     return recovered;
   };
   const destroy: Containerizer["destroy"] = async (containerId) => {
     await all.destroy(containerId);
+    await privatePorts?.release(containerId);
     await launching.uploads.remove(containerId);
   };
   const close = async (): Promise<void> => {
@@ -227,7 +230,7 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
 }
 
 function privatePortsOf(
-  { flags, ip, dns, core, log }: AgentOptions,
+  { flags, ip, dns, core, runtimeDir, log }: AgentOptions,
   clusterNetwork: ClusterNetworkFile,
 ): PrivatePortsIsolator | undefined {
   if (!flags) return undefined;
@@ -243,6 +246,7 @@ function privatePortsOf(
     resolverDir: dns?.resolverDir,
     ip,
     ownerTag: ownerTag(core.workDir),
+    stateFile: `${runtimeDir}/restricted-ports-${ownerTag(core.workDir)}`,
     log: (line) => log.warn(line),
   });
 }

@@ -6,13 +6,14 @@ import { CommandError } from "../report.ts";
 export interface ConsentOptions {
   readonly force?: boolean | undefined;
   readonly acceptDataLoss?: boolean | undefined;
+  readonly acceptOpenAccess?: boolean | undefined;
   readonly removeOrphans?: boolean | undefined;
 }
 
 type Reviewed = Pick<Plan, "apps" | "objections">;
 
-export function consentsOf({ force, acceptDataLoss, removeOrphans }: ConsentOptions): readonly Consent[] {
-  const given = { downtime: force, dataLoss: acceptDataLoss, removal: removeOrphans };
+export function consentsOf({ force, acceptDataLoss, acceptOpenAccess, removeOrphans }: ConsentOptions): readonly Consent[] {
+  const given = { downtime: force, dataLoss: acceptDataLoss, removal: removeOrphans, openAccess: acceptOpenAccess };
   return (Object.keys(given) as Consent[]).filter((consent) => given[consent]);
 }
 

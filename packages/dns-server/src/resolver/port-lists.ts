@@ -2,7 +2,7 @@
  * Lists host ports in `--resolver_dir`, for the agent's private ports. A task shows only the access rules that it had
  * at its launch, because a change of a route restarts nothing. A Compose task of an earlier release does not show its published ports.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { restrictedHostPortsOf, restrictedIndexesOf, type ServiceEndpoint } from "@mesolite/api";
 import { errorMessage, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
@@ -12,7 +12,7 @@ import type { FollowedService } from "@mesolite/service/discovery";
 
 interface PortListsOptions {
   readonly resolverDir: string;
-  /** Whether all services are known. A partial list would open ports. */
+  /** Whether Marathon has sent all services. A partial or outdated list would open ports. */
   readonly isLoaded: () => boolean;
   /** Returns a test for the instances that may run on this machine. */
   readonly localFilter: () => (endpoint: ServiceEndpoint) => boolean;
@@ -26,6 +26,8 @@ export class PortLists {
   readonly #options: PortListsOptions;
   /** The services with a published or a restricted port. */
   readonly #services = new Map<string, FollowedService>();
+  /** The services that have or had an access rule. The agent keeps a port closed until the list has its task without it. */
+  readonly #guarded: Set<string>;
   /** The content of each file. */
   readonly #written = new Map<string, string>();
   #timer: NodeJS.Timeout | undefined;
@@ -35,11 +37,15 @@ export class PortLists {
 
   constructor(options: PortListsOptions) {
     this.#options = options;
+    const path = join(options.resolverDir, restrictedPortsFileName);
+    this.#guarded = new Set(existsSync(path) ? readFileSync(path, "utf8").match(/(?<= )\/\S+$/gm) : []);
   }
 
   update(id: string, service: FollowedService | undefined): void {
     if (this.#options.resolverDir === "") return;
-    if (service && (service.publishedPorts || restrictedIndexesOf(service).length > 0)) this.#services.set(id, service);
+    if (!service) this.#guarded.delete(id);
+    else if (restrictedIndexesOf(service).length > 0) this.#guarded.add(id);
+    if (service && (service.publishedPorts || this.#guarded.has(id))) this.#services.set(id, service);
     // The first write replaces the lists of the previous process.
     else if (!this.#services.delete(id) && this.#written.size > 0) return;
     this.#schedule();
@@ -64,7 +70,9 @@ export class PortLists {
     const services = [...this.#services.values()];
     try {
       const isLocal = localFilter();
-      const restricted = services.flatMap((service) => restrictedLinesOf(service, isLocal));
+      const restricted = services.flatMap((service) =>
+        this.#guarded.has(service.id) ? restrictedLinesOf(service, isLocal) : [],
+      );
       const published = services.flatMap(({ id, publishedPorts = [] }) => publishedPorts.map((port) => `${id} ${port}\n`));
       await this.#replace(restrictedPortsFileName, restricted.join(""));
       await this.#replace(publishedPortsFileName, published.join(""));
@@ -85,9 +93,9 @@ export class PortLists {
 }
 
 function restrictedLinesOf(service: FollowedService, isLocal: (endpoint: ServiceEndpoint) => boolean): readonly string[] {
-  if (restrictedIndexesOf(service).length === 0) return [];
+  const hasRules = restrictedIndexesOf(service).length > 0;
   return [...service.endpoints.values()].filter(isLocal).flatMap((endpoint) => {
     const ports = restrictedHostPortsOf(service, endpoint.ports);
-    return ports.length === 0 ? [] : `${endpoint.id} ${ports.join(" ")}\n`;
+    return hasRules && ports.length === 0 ? [] : `${[endpoint.id, ...ports, service.id].join(" ")}\n`;
   });
 }

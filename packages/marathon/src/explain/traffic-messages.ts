@@ -119,6 +119,8 @@ const labelTexts: Readonly<Record<LabelIssue["reason"], string>> = {
   tooManyRoutes: "exceeds the limit of routes, listen ports or virtual IPs, so some of them are not served",
   restrictsPort:
     "restricts access, which the proxy cannot enforce, so the proxies do not serve this port. To serve it without the restriction, remove the label",
+  bypassesRule:
+    "would open a host or the service port without the access rule of expose, so the proxies do not serve that. To serve it, add an entry to expose",
   restrictsListener:
     "restricts or encrypts the service port, which the proxy does not support, so the proxies do not open that port. To open it as a plain port, remove the label",
 };

@@ -5,6 +5,7 @@ import type { Refusal } from "../refusal.ts";
 import { databaseVersions } from "./database-versions.ts";
 import { hiddenData } from "./hidden-data.ts";
 import { lostFiles } from "./lost-files.ts";
+import { openedAccess } from "./opened-access.ts";
 import { foreignMembers, servicesFromOtherFiles } from "./other-files.ts";
 import { renamedProjects } from "./renamed-project.ts";
 import type { Rule } from "./reviewed-change.ts";
@@ -19,6 +20,7 @@ const rules: readonly Rule[] = [
   databaseVersions,
   hiddenData,
   lostFiles,
+  openedAccess,
 ];
 
 export const findObjections: Rule = function* (change) {

@@ -1,4 +1,4 @@
-import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
+import { type ContainerVolume, err, ok, restrictedPortsLabel, type Result } from "@mesolite/base";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 import { containerizerOf } from "../../containers/container-spec.ts";
 import { taskVolumes } from "../../containers/task-volumes.ts";
@@ -43,7 +43,9 @@ export function launchHosted(
   const resources = [...(info.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
   // Marathon puts the labels of a policy on the task.
   const labels = tasks.some(isConfined) && !isConfined(info) ? tasks.find(isConfined)?.labels : info.labels;
-  const launchable = { command: info.command, container: info.container, resources, labels };
+  const restrictions = tasks.flatMap((task) => task.labels?.labels?.filter(({ key }) => key === restrictedPortsLabel) ?? []);
+  const allLabels = restrictions.length > 0 ? { labels: [...(labels?.labels ?? []), ...restrictions] } : labels;
+  const launchable = { command: info.command, container: info.container, resources, labels: allLabels };
   const spec = specOf(turn, context, launchable, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
   const mayChange = !isDocker && turn.state.gpus.length > 0 && ({ gpusMayChange: true } as const);

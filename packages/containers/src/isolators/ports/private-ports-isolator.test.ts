@@ -23,7 +23,15 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
   writeFileSync(join(dir, "restricted-ports"), "web.1 31005/tcp 31006/udp\npod.1 31007/tcp\n");
   const kernel = { rules: "", isBroken: false };
   const logged: string[] = [];
-  const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t", stateFile: join(dir, "state") } as const;
+  const defaults = {
+    scope: "compose",
+    clients: [],
+    membersFile,
+    resolverDir: dir,
+    ip: "10.0.0.1",
+    ownerTag: "t",
+    stateFile: join(dir, "state"),
+  } as const;
   const isolator = new PrivatePortsIsolator(
     { ...defaults, log: (line) => logged.push(line), ...options },
     async (parts, { isDryRun } = {}) => {

@@ -12,7 +12,6 @@ import {
   labelOf,
   type MachineNetwork,
   ok,
-  parseHostPorts,
   publishedPortsFileName,
   publishedPortsVariable,
   restrictedPortsFileName,
@@ -21,6 +20,7 @@ import {
 import { isAddressOrRange, PortFilter, watchRuleSet } from "@mesolite/host-network";
 import type { LaunchPlan } from "../../launch-plan.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
+import { RestrictedPorts } from "./restricted-ports.ts";
 
 interface PrivatePortsOptions {
   /** `--private_ports` */
@@ -37,6 +37,8 @@ interface PrivatePortsOptions {
   readonly ip: string;
   /** Separates the tables of agents that share a machine. */
   readonly ownerTag: string;
+  /** In the runtime directory. */
+  readonly stateFile: string;
   readonly log: (message: string) => void;
 }
 
@@ -46,13 +48,10 @@ export class PrivatePortsIsolator implements Isolator {
   readonly #containers = new Map<string, ContainerSpec>();
   /** All containers, because any of them can get an access rule. */
   readonly #all = new Map<string, ContainerSpec>();
-  /** The ports behind access rules, by task or executor ID. */
-  #restricted = new Map<string, readonly HostPort[]>();
-  /** The containers that were launched with restricted ports, and that the DNS server has not listed yet. */
-  readonly #unlisted = new Map<string, ContainerSpec>();
+  readonly #restricted: RestrictedPorts;
   /** The lines of the DNS server's list of published ports. */
   #published = new Set<string>();
-  readonly #problems = new Map<"rules" | "members", string | undefined>();
+  readonly #problems = new Map<"rules" | "members" | "state", string | undefined>();
   #members: readonly string[] = [];
   #stopWatching: (() => void) | undefined;
   #running: Promise<unknown> = Promise.resolve();
@@ -61,6 +60,7 @@ export class PrivatePortsIsolator implements Isolator {
   constructor(options: PrivatePortsOptions, nft?: ConstructorParameters<typeof PortFilter>[2]) {
     this.#options = options;
     this.#filter = new PortFilter(options.ownerTag, options.log, nft);
+    this.#restricted = new RestrictedPorts(options.stateFile);
   }
 
   /** Such an agent has no members on other machines. It binds the ports to its address, which requires no privileges. */
@@ -76,8 +76,7 @@ export class PrivatePortsIsolator implements Isolator {
   async prepare({ spec }: Pick<PreparedContainer, "spec">): Promise<Result<Partial<LaunchPlan>>> {
     this.#all.set(spec.containerId, spec);
     const ports = this.#privatePortsOf(spec);
-    if (spec.restrictedPorts && this.#followsAccessRules) this.#unlisted.set(spec.containerId, spec);
-    else if (ports.length === 0) return ok({});
+    if (ports.length + this.#restrictedPortsOf(spec).length === 0) return ok({});
     if (this.#isOnLoopback) return ok({ portBinding: { address: this.#options.ip, ports } });
     this.#containers.set(spec.containerId, spec);
     const updated = await this.#update();
@@ -101,7 +100,6 @@ export class PrivatePortsIsolator implements Isolator {
     const spec = this.#all.get(containerId);
     this.#all.delete(containerId);
     const hadPorts = this.#containers.delete(containerId) || (spec && this.#restrictedPortsOf(spec).length > 0);
-    this.#unlisted.delete(containerId);
     if (hadPorts && this.#stopWatching) await this.#update();
   }
 
@@ -124,11 +122,7 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   #restrictedPortsOf(spec: ContainerSpec): readonly HostPort[] {
-    return this.#listedPortsOf(spec) ?? this.#unlisted.get(spec.containerId)?.restrictedPorts ?? [];
-  }
-
-  #listedPortsOf({ taskId, executorId }: ContainerSpec): readonly HostPort[] | undefined {
-    return this.#restricted.get(taskId) ?? this.#restricted.get(executorId);
+    return this.#followsAccessRules ? this.#restricted.of(spec) : [];
   }
 
   /** Updates run one at a time, and all callers that arrive during one share the next. */
@@ -149,9 +143,9 @@ export class PrivatePortsIsolator implements Isolator {
     if ([...this.#containers.values()].some(isOfEarlierRelease))
       this.#published = new Set(await this.#readList(publishedPortsFileName));
     if (this.#all.size > 0 && this.#followsAccessRules) {
-      const lines = (await this.#readList(restrictedPortsFileName)).filter((line) => line !== "");
-      this.#restricted = new Map(lines.map((line) => [line.split(" ", 1)[0] ?? "", parseHostPorts(line)]));
-      for (const [id, spec] of this.#unlisted) if (this.#listedPortsOf(spec)) this.#unlisted.delete(id);
+      const list = await this.#readList(restrictedPortsFileName);
+      this.#restricted.follow(this.#all.values(), list);
+      this.#report("state", await this.#restricted.save().then(() => undefined, errorMessage));
     }
     const ports = [
       ...[...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec)),
@@ -174,7 +168,7 @@ export class PrivatePortsIsolator implements Isolator {
       return resolverDir ? (await readFile(`${resolverDir}/${name}`, "utf8")).split("\n") : [];
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
-      throw error; // The previous rules then stay. An empty list would open the restricted ports.
+      throw error; // The previous rules then stay.
     }
   }
 
@@ -192,7 +186,7 @@ export class PrivatePortsIsolator implements Isolator {
     }
   }
 
-  #report(subject: "rules" | "members", problem: string | undefined): void {
+  #report(subject: "rules" | "members" | "state", problem: string | undefined): void {
     if (problem !== undefined && problem !== this.#problems.get(subject)) this.#options.log(problem);
     this.#problems.set(subject, problem);
   }

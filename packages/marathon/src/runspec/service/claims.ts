@@ -3,7 +3,7 @@
  * that another app has in one of those groups. Conflicts still arise from definitions that were stored earlier, imported or restored by
  * a rollback. In each group, the claimant with the smallest ID then holds the claim, so that the result depends only on the definitions.
  */
-import type { ServiceDefinition } from "@mesolite/api";
+import { restrictedIndexesOf, type ServiceDefinition } from "@mesolite/api";
 import type { App } from "../app/app.ts";
 import { deploymentGroupOf, hasHaproxyLabels } from "./haproxy-labels.ts";
 import {
@@ -101,8 +101,10 @@ export function servedDefinitionOf(root: ClaimIndex, app: App): ServiceDefinitio
     const groups = rule.groups.filter((group) => !lostClaims.get(claimKeyOf(rule))?.has(group));
     return groups.length === 0 ? [] : [{ ...rule, groups }];
   };
+  const restrictedPorts = restrictedIndexesOf(wanted);
   const definition = {
     ...wanted,
+    ...(restrictedPorts.length > 0 && { restrictedPorts }),
     routes: wanted.routes.flatMap(held),
     listeners: wanted.listeners.flatMap(held),
     ...(wanted.extendedListeners && { extendedListeners: wanted.extendedListeners.flatMap(held) }),

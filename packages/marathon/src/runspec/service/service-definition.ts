@@ -2,6 +2,7 @@
 import {
   defaultProxyGroup,
   type Exposure,
+  hasAccessRule,
   isPlainPort,
   type LabelIssue,
   type ListenPorts,
@@ -12,7 +13,7 @@ import {
   type ServicePort,
   type ServiceRoute,
 } from "@mesolite/api";
-import { isComposeService, propertiesOf } from "@mesolite/base";
+import { isComposeService, isSameJson, propertiesOf } from "@mesolite/base";
 import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
@@ -74,7 +75,8 @@ function derive(app: App): DerivedService {
   const labelled = labelRoutingOf(app, appPorts, labelIssues);
   const claims = new Map<string, readonly Claim[]>();
   // The first definition of a claim in a group wins, so `expose` overrides the labels.
-  for (const claim of [...exposedClaims(app, appPorts), ...labelled.routes, ...labelled.listeners]) {
+  const exposed = exposedClaims(app, appPorts);
+  for (const claim of [...exposed, ...underAccessRules([...labelled.routes, ...labelled.listeners], exposed, labelIssues)]) {
     const key = claimKeyOf(claim.value);
     const earlier = claims.get(key) ?? [];
     const rest = outsideGroupsOf(earlier, claim);
@@ -103,9 +105,37 @@ function derive(app: App): DerivedService {
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
   };
   // Lists of issues are truncated, so those that stop traffic come first.
-  const stopsTraffic = ({ reason }: LabelIssue): number => Number(reason === "restrictsPort" || reason === "restrictsListener");
+  const stopsTraffic = ({ reason }: LabelIssue): number =>
+    Number(["restrictsPort", "restrictsListener", "bypassesRule"].includes(reason));
   labelIssues.sort((a, b) => stopsTraffic(b) - stopsTraffic(a));
   return { definition, claims, labelIssues: labelIssues.slice(0, maxLabelIssues) };
+}
+
+/**
+ * Labels cannot express an access rule, so their other hosts and their service port would lead around those of `expose`. They get its
+ * `allow` if that is the only rule and covers the whole port, and are left out otherwise.
+ */
+function underAccessRules(labelled: readonly Claim[], exposed: readonly Claim[], issues: LabelIssue[]): readonly Claim[] {
+  if (!exposed.some(({ value }) => hasAccessRule(value))) return labelled;
+  return labelled.flatMap((claim) => {
+    const { value, field } = claim;
+    const entries = exposed.flatMap((one) =>
+      one.value.portIndex === value.portIndex && !("redirectToHost" in one.value) ? one.value : [],
+    );
+    const restricted = entries.filter(hasAccessRule);
+    const sharesHost = (entry: Claim["value"]): boolean => "host" in entry && "host" in value && entry.host === value.host;
+    const isBelow = (entry: Claim["value"]): boolean =>
+      sharesHost(entry) && claimKeyOf(value).startsWith(claimKeyOf(entry)) && claimKeyOf(value) !== claimKeyOf(entry);
+    if (restricted.length === 0 || (entries.some(sharesHost) && !restricted.some(isBelow))) return claim;
+    const [{ allow } = {}] = restricted;
+    const isPlainList = (entry: Claim["value"]): boolean =>
+      !entry.basicAuth && !entry.forwardAuth && isSameJson(entry.allow, allow) && !("path" in entry && entry.path !== "/");
+    if (restricted.every(isPlainList)) return { ...claim, value: { ...value, allow } };
+    const label = field.slice("/labels/".length);
+    if (!issues.some((issue) => issue.label === label && issue.reason === "bypassesRule"))
+      issues.push({ label, reason: "bypassesRule" });
+    return [];
+  });
 }
 
 /** A Compose service has a fixed host port only if its file publishes the port on the agent. */

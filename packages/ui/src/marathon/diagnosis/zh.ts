@@ -371,6 +371,7 @@ const labelReasons: Readonly<Record<LabelIssue["reason"], string>> = {
   noHost: "已被忽略，因为该端口没有 VHOST 标签",
   tooManyRoutes: "超出了路由、监听端口或虚拟 IP 的数量上限，因此其中一部分不会生效",
   restrictsPort: "用于限制访问，但代理无法执行该限制，因此不会转发此端口。如需不加限制地转发，请删除该标签",
+  bypassesRule: "会绕过 expose 的访问规则开放主机名或服务端口，因此代理不提供该入口。如需开放，请在 expose 中添加一项",
   restrictsListener: "用于限制或加密服务端口，但代理不支持该功能，因此不会开放该端口。如需作为普通端口开放，请删除该标签",
 };
 

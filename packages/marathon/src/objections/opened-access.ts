@@ -1,0 +1,43 @@
+/** A rollback also restores `expose`, although its user usually wants only the previous code. */
+import { accessRuleNames, hasAccessRule, type Objection, type RouteSettings } from "@mesolite/api";
+import type { App } from "../runspec/app/app.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
+import { type Claim, claimKeyOf, derivedServiceOf } from "../runspec/service/service-definition.ts";
+import type { Rule } from "./reviewed-change.ts";
+
+export const openedAccess: Rule = function* ({ update }) {
+  const { change, isReturn } = update.deployment.plan;
+  const found: Objection[] = [];
+  for (const [id, { before, after }] of isReturn ? Object.entries(change.apps) : []) {
+    yield 0.2;
+    const opened = before && after && rulesOf(before).find((rule) => hasAccessRule(rule) && isOpened(rule, after));
+    if (!opened) continue;
+    const text = `${id}: that version lacks an access rule of ${claimKeyOf(opened)}, or allows more addresses. Apply the previous code with the current rules, or use --accept-open-access.`;
+    found.push({ code: "accessOpened", id, text, consent: "openAccess" });
+  }
+  return found;
+};
+
+function rulesOf(app: App): readonly Claim["value"][] {
+  return [...derivedServiceOf(app).claims.values()].flat().map(({ value }) => value);
+}
+
+function isOpened(rule: Claim["value"], after: App): boolean {
+  const rules = rulesOf(after);
+  const covers = (other: Claim["value"]): boolean =>
+    "host" in rule && "host" in other
+      ? other.host === rule.host && rule.path.startsWith(other.path)
+      : claimKeyOf(other) === claimKeyOf(rule);
+  const [successor] = rules.filter(covers).sort((a, b) => claimKeyOf(b).length - claimKeyOf(a).length);
+  if (successor) return isWeaker(successor, rule);
+  // The port may remain reachable under another name, or at its machine.
+  const samePort = rules.filter(({ portIndex }) => portIndex === rule.portIndex);
+  return samePort.length > 0
+    ? samePort.some((other) => isWeaker(other, rule))
+    : portsOf(after)[rule.portIndex]?.hostPort !== undefined;
+}
+
+function isWeaker(next: RouteSettings, current: RouteSettings): boolean {
+  const isWider = current.allow && next.allow?.some((range) => !current.allow?.includes(range));
+  return Boolean(isWider) || accessRuleNames.some((name) => current[name] && !next[name]);
+}
