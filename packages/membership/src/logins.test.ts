@@ -7,7 +7,9 @@ import {
   nextExpiryMs,
   parseSsoRoles,
   removeUser,
+  reviewAccess,
   revokeSession,
+  withFrameworkSecretIssued,
   sessionsFor,
   setPassword,
   unexpired,
@@ -72,7 +74,49 @@ test("a token outlasts the expiry of its session, and a revoked session cannot f
     changeInSession(state, "s", (one) => addToken(one, { ...token, name: "new" }, { passwordSha256: "new" }));
   const created = create(addSession(withToken, user, { id: "s", createdAtMs: 0, expiresAtMs: 5 })).value;
   expect(namedTokens(addSession(created, user, { id: "next", createdAtMs: 9, expiresAtMs: 20 }))).toHaveLength(2);
-  const { state, ended } = revokeSession(created, { id: "s", user }, 1);
+  const { state, ended } = revokeSession(created, { id: "s", user }, 1, () => password);
   expect(ended).toEqual({ revoked: [{ kind: "token", name: "new" }], remaining: [{ kind: "token", name: "ci" }] });
   expect(create(state).error.code).toBe("forbidden");
+});
+
+const withRoles = (state, text) => ({ ...state, settings: { values: { "login.roles": text }, overrides: {}, history: [] } });
+const accountsOf = ({ users }) => users.map(({ name, role, groups }) => [name, role, ...groups].join(" ")).slice(1);
+
+test.each([
+  ["cn=dev,ou=shop=/shop", ["ann@example.com deployer /shop", "token/ci deployer /shop"]],
+  ["staff=/shop", ["ann@example.com deployer /shop", "token/ci deployer /shop"]],
+  ["staff=viewer", ["ann@example.com viewer"]],
+  ["ops=admin", []],
+  [undefined, []],
+])("after login.roles has become %j, the accounts are %j", (text, expected) => {
+  expect(accountsOf(reviewAccess(withToken, withRoles(withToken, text)))).toEqual(expected);
+});
+
+test("an account whose groups are unknown ends with any rule that may have granted its role", () => {
+  const admin = signOn(empty, ["ops"]).value;
+  const old = withRoles({ ...admin, users: admin.users.map((user) => ({ ...user, ssoGroups: undefined })) }, "ops=admin,x=admin,y=viewer");
+  const after = (text) => accountsOf(reviewAccess(old, withRoles(old, text)));
+  expect([after("ops=admin,x=admin"), after("ops=admin,y=viewer")]).toEqual([["ann@example.com admin"], []]);
+});
+
+test("revoking a session replaces the framework secrets that it has fetched, and no others", () => {
+  const spark = { name: "spark", role: "deployer", groups: [], framework: {}, passwordSha256: "old" };
+  let state = { ...empty, users: [...empty.users, spark] };
+  for (const id of ["s", "other"]) state = addSession(state, "admin", { id, createdAtMs: 0, expiresAtMs: 5 });
+  for (const name of ["admin", "spark"]) state = withFrameworkSecretIssued(state, name, "s");
+  const revoke = (id) => revokeSession(state, { id, user: "admin" }, 1, () => ({ passwordSha256: "new" }));
+  expect(revoke("other").ended.revoked).toEqual([]);
+  expect(revoke("s").ended.revoked).toEqual(["admin", "spark"].map((name) => ({ kind: "frameworkSecret", name })));
+  expect(revoke("s").state.users).toMatchObject([{ passwordSha256: "hash", secretSalt: "s" }, { passwordSha256: "new" }]);
+});
+
+test("each team has its own token names", () => {
+  const both = signOn(withToken, ["cn=dev,ou=shop", "bank"]).value;
+  const state = addToken(both, { ...token, team: "bank" }, password).value;
+  expect(namedTokens(state).map(({ name, team, principal }) => [name, team, principal])).toEqual([
+    ["ci", "shop", "token/ci"],
+    ["ci", "bank", "token/ci.bank"],
+  ]);
+  expect(addToken(state, { ...token, team: "bank" }, password).error.code).toBe("alreadyExists");
+  expect(namedTokens(addToken(state, { ...token, name: "ci.bank" }, password).value)[2].principal).toBe("token/ci.bank.shop");
 });
