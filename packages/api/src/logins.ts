@@ -14,12 +14,18 @@ const sessionSchema = object({ ...sessionFields, user: string("The user name.") 
 export type Session = Infer<typeof sessionSchema>;
 
 const accessSchema = object(
-  { kind: enumOf(["token", "joinToken", "user", "channel"], "What gives the access."), name: string("Its name or ID.") },
+  {
+    kind: enumOf(["token", "joinToken", "user", "channel", "frameworkSecret"], "What gives the access."),
+    name: string("Its name or ID."),
+  },
   "Access that can outlast a session.",
 );
 const endedSessionSchema = object(
   {
-    revoked: array(accessSchema, "The tokens and join tokens that the session created."),
+    revoked: array(
+      accessSchema,
+      "The tokens and join tokens that the session created, and the framework secrets that it fetched.",
+    ),
     remaining: array(
       accessSchema,
       "The users whose password the session set, and its user's channels, other tokens and other join tokens.",
@@ -62,9 +68,14 @@ export const tokenFields = {
   ...lifetime,
   lastUsedAtMs: integer("The last request to a master machine, to within a minute.").optional(),
 };
-const tokenName = string("The name of the token. Its principal is `token/NAME`.");
+const tokenName = string("The name of the token, which is unique in its team.");
 const tokenSchema = object(
-  { name: tokenName, team: string("The team whose deployer the token is."), ...tokenFields },
+  {
+    name: tokenName,
+    team: string("The team whose deployer the token is."),
+    principal: string("Its name in the audit log, usually `token/NAME`.").optional(),
+    ...tokenFields,
+  },
   "A named token.",
 );
 export type NamedToken = Infer<typeof tokenSchema>;
@@ -156,6 +167,7 @@ export const loginOperations = {
     access: "principal",
     summary: "Revoke a named token; only for administrators and the deployers of its team",
     params: { name: "The name of the token." },
-    errors: ["notFound"],
+    query: { team: string("Required if several of the caller's teams have a token of this name.").optional() },
+    errors: ["notFound", "conflict"],
   },
 } as const;

@@ -92,12 +92,18 @@ export interface StoredUser extends User {
 export interface UserRecord extends StoredUser, PasswordVerifiers {
   /** Each is another password of the user. */
   readonly sessions?: readonly SessionRecord[] | undefined;
-  /** Marks the account of a named token. */
-  readonly token?: Omit<NamedToken, "name" | "team"> | undefined;
+  /** Marks the account of a named token. It has a `name` if another team's token already had the usual principal. */
+  readonly token?: (Omit<NamedToken, "name" | "team" | "principal"> & { readonly name?: string }) | undefined;
   /** The issuer and the subject, if single sign-on has created the user. Its password is then unknown. */
   readonly ssoSubject?: string | undefined;
+  /** The provider's groups at the last login. Absent if that was before release 0.5.0. */
+  readonly ssoGroups?: readonly string[] | undefined;
   /** The session that has received the password or token. */
   readonly issuedToSession?: string | undefined;
+  /** The sessions that have received the framework secret. */
+  readonly secretSessions?: readonly string[] | undefined;
+  /** Changes the framework secret of a user who keeps its password. */
+  readonly secretSalt?: string | undefined;
 }
 
 export interface SessionRecord extends Omit<Session, "user">, PasswordVerifiers {}

@@ -23,5 +23,5 @@ export * from "./warnings.ts";
 export * from "./settings/index.ts";
 export * from "./notifications/index.ts";
 export * from "./logins.ts";
-export * from "./session-access.ts";
+export * from "./credentials.ts";
 export * from "./sso-users.ts";

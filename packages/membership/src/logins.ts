@@ -66,7 +66,7 @@ export function withoutSessions(state: ClusterState, isEnded: (session: SessionR
 
 export function namedTokens({ users }: ClusterState): NamedToken[] {
   return users.flatMap(({ name, groups: [group = ""], token }) =>
-    token ? { name: name.slice(tokenPrincipalPrefix.length), team: teamNameOf(group), ...token } : [],
+    token ? { name: name.slice(tokenPrincipalPrefix.length), team: teamNameOf(group), principal: name, ...token } : [],
   );
 }
 
@@ -80,23 +80,28 @@ export function addToken(
     return refuse("invalidField", "A token's name consists of up to 40 lowercase letters, digits, dots and hyphens");
   if (!teamsOf(before).some((one) => one.name === team))
     return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams, and `mesolite team add` adds one");
-  const old = namedTokens(before).find((one) => one.name === name);
-  if (old && (old.team !== team || token.createdAtMs < old.expiresAtMs))
+  const old = namedTokens(before).find((one) => one.name === name && one.team === team);
+  if (old && token.createdAtMs < old.expiresAtMs)
     return refuse("alreadyExists", `The token ${name} already exists. Choose another name`);
-  const state = {
-    ...before,
-    teams: teamsOf(before),
-    users: before.users.filter((user) => user.name !== tokenPrincipalPrefix + name),
-  };
+  const state = { ...before, teams: teamsOf(before), users: before.users.filter((user) => user.name !== old?.principal) };
+  const account = freeTokenName(state, name, team);
   if (namedTokens(state).filter((one) => one.team === team).length >= maxTokensPerTeam)
     return refuse("limitReached", `A team can have at most ${maxTokensPerTeam} tokens. Revoke one first`);
   const added = addUser(
     state,
-    { name: tokenPrincipalPrefix + name, role: "deployer", groups: [`/${team}`] },
-    { ...password, token },
+    { name: tokenPrincipalPrefix + account, role: "deployer", groups: [`/${team}`] },
+    { ...password, token: account === name ? token : { ...token, name } },
   );
   // The creator may have been removed since it was authenticated.
   return added.ok ? ok(withoutOrphanedAccess(added.value)) : added;
+}
+
+/** A token contains the name of its account, which must be unique in the cluster. */
+function freeTokenName({ users }: ClusterState, name: string, team: string): string {
+  const numbered = users.map((_, i) => `${name}.${team}.${i + 2}`);
+  return (
+    [name, `${name}.${team}`, ...numbered].find((one) => !users.some((user) => user.name === tokenPrincipalPrefix + one)) ?? name
+  );
 }
 
 /** Records the uses of tokens, and drops those that expired long ago. Returns `state` if nothing changes. */

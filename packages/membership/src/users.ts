@@ -37,7 +37,7 @@ export const userLimits = { users: 200, groupsInTotal: 400, groupsPerUser: 20 } 
 export function addUser(
   state: ClusterState,
   request: UserRequest,
-  password: PasswordVerifiers & Pick<UserRecord, "token" | "ssoSubject" | "createdBy">,
+  password: PasswordVerifiers & Pick<UserRecord, "token" | "ssoSubject" | "ssoGroups" | "createdBy">,
 ): Result<ClusterState, Refusal> {
   const user = withDefaults(request);
   const problem = (password.token ? undefined : nameProblem(user.name)) ?? scopeProblem(user);

@@ -24,9 +24,10 @@ export function addNamedTokenCommands(token: Command): void {
   addAddresses(token.command("revoke <name>"))
     .alias("remove")
     .description("revoke a token")
-    .action((name: string, _options: unknown, command: Command) =>
+    .option("--team <name>", "the team, if several of yours have a token of this name")
+    .action((name: string, { team }: { team?: string }, command: Command) =>
       report(async () => {
-        await clusterRequest(clusterClientOf(command).call("DELETE /tokens/{name}", { params: { name } }));
+        await clusterRequest(clusterClientOf(command).call("DELETE /tokens/{name}", { params: { name }, query: { team } }));
         await print(`Revoked the token ${name}.\n`);
       }),
     );

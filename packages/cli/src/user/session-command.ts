@@ -32,6 +32,7 @@ const accessKinds = {
   joinToken: { noun: "join token", remedy: "join-token revoke" },
   user: { noun: "password of", remedy: "user reset" },
   channel: { noun: "channel", remedy: "notify remove" },
+  frameworkSecret: { noun: "framework secret of", remedy: "user reset" },
 };
 
 function accessText({ revoked, remaining }: EndedSession): string {
@@ -40,7 +41,7 @@ function accessText({ revoked, remaining }: EndedSession): string {
     `mesolite ${accessKinds[kind].remedy} ${name}`,
   ]);
   return [
-    ...revoked.map(({ kind, name }) => `Revoked the ${accessKinds[kind].noun} ${name}, which the session created.\n`),
+    ...revoked.map(({ kind, name }) => `Revoked the ${accessKinds[kind].noun} ${name}, which the session obtained.\n`),
     rows.length > 0 ? `Its user also created the following, which still work:\n${columns(rows)}` : "",
     "If the session was stolen, check the audit log for changed apps and settings, joined machines, and downloaded credentials.\n",
   ].join("");

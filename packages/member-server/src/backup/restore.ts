@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { RestoreChange, RestoreReport } from "@mesolite/api";
 import { errorMessage, ok } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
-import { startRollout, type UserRecord, withoutOrphanedAccess } from "@mesolite/membership";
+import { startRollout, type UserRecord } from "@mesolite/membership";
 import { master } from "@mesolite/wire";
 import { withoutRetiredPassword } from "../frameworks/framework-secret.ts";
 import type { MemberContext } from "../member-context.ts";
@@ -117,13 +117,11 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
   });
   await step("the users and teams", [...plan.users, ...plan.report.changes.filter(({ kind }) => kind === "team")], () =>
     context.store.change((state) =>
-      ok(
-        withoutOrphanedAccess({
-          ...state,
-          users: restoredUsers(state.users, backup.state.users, caller).map((user) => withoutRetiredPassword(context.keys, user)),
-          teams: backup.state.teams ?? [],
-        }),
-      ),
+      ok({
+        ...state,
+        users: restoredUsers(state.users, backup.state.users, caller).map((user) => withoutRetiredPassword(context.keys, user)),
+        teams: backup.state.teams ?? [],
+      }),
     ),
   );
   // The restarts begin last, because the other steps need the leaders.

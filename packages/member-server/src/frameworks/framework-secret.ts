@@ -1,6 +1,7 @@
 /**
  * CRAM-MD5 cannot be verified with a hash, and the cluster document holds no secret. The masters therefore derive each user's
- * framework secret from the cluster's root key. It changes with the user's password.
+ * framework secret from the cluster's root key. It changes with the user's password, and when a session that has
+ * fetched it is revoked.
  */
 import { randomBytes } from "node:crypto";
 import type { PasswordVerifiers, UserRecord } from "@mesolite/membership";
@@ -14,9 +15,13 @@ import { verifiersOf } from "../machine/passwords.ts";
 type RootKey = Pick<ClusterKeys, "rootKey">;
 
 /** @param generation during a key rotation, a user has a secret for each of two */
-export function frameworkSecret(keys: ClusterKeys, user: PasswordVerifiers, generation: RootKey = keys): string {
+export function frameworkSecret(
+  keys: ClusterKeys,
+  user: PasswordVerifiers & Pick<UserRecord, "secretSalt">,
+  generation: RootKey = keys,
+): string {
   // A master of an earlier release keeps the old salt when it resets a password.
-  return secretOf(generation, saltUnder(knownKeys(keys), user) ?? user.passwordSha256);
+  return secretOf(generation, saltUnder(knownKeys(keys), user) ?? user.passwordSha256 + (user.secretSalt ?? ""));
 }
 
 /** Replaces the password of a framework account if it can be derived from keys that a rotation has retired. */

@@ -13,8 +13,8 @@ export function accessChanger(
   { replica, store }: MasterContext,
 ): (change: AccessChange) => Promise<ClusterState> {
   const hash = passwordHashOf(request);
-  const session = replica.state.users.flatMap(({ sessions = [] }) => sessions).find((one) => one.passwordSha256 === hash);
-  return (change) => store.change((state) => changeInSession(state, session?.id, change));
+  const id = replica.state.users.flatMap(({ sessions = [] }) => sessions).find((one) => one.passwordSha256 === hash)?.id;
+  return (change) => store.change((state) => changeInSession(state, id, change));
 }
 
 export function passwordHashOf({ raw }: HttpRequest): string {

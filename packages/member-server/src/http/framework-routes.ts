@@ -1,11 +1,13 @@
 import { posix } from "node:path";
 import { type FrameworkConfig, frameworkOperations } from "@mesolite/api";
+import { ok } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { tlsTrusting } from "@mesolite/client/contexts";
-import { addressesOf } from "@mesolite/membership";
+import { addressesOf, withFrameworkSecretIssued } from "@mesolite/membership";
 import { findLeader, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import { trustedCas } from "../machine/key-generations.ts";
+import { accessChanger } from "./access-changer.ts";
 import { type Caller, readJsonBody } from "./route.ts";
 import type { MasterContext } from "../masters/open-master.ts";
 import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";
@@ -20,6 +22,7 @@ const isAdministrator = "The secret has an administrator's permissions at the ma
 
 export const frameworkRoutes = {
   async createFrameworkConfig(request: HttpRequest, caller: Caller, context: MasterContext): Promise<HttpResponse> {
+    const change = accessChanger(request, context);
     const { name = "" } = request.params;
     if (!/^[a-z0-9][\w.-]{0,63}$/i.test(name))
       throw new ClusterError(
@@ -27,8 +30,12 @@ export const frameworkRoutes = {
         "The name of a framework must have up to 64 letters, digits and the characters . _ -, and start with a letter or digit",
       );
     const body = await readJsonBody(request, frameworkOperations.createFrameworkConfig.body, 4_096);
-    const { keys, store, replica, ensemble, log } = context;
-    const { account, team } = frameworkAccount(await store.read(), caller, body);
+    const { keys, replica, ensemble, log } = context;
+    const state = await change((current, sessionId) => {
+      const { name: user } = frameworkAccount(current, caller, body).account;
+      return ok(sessionId === undefined ? current : withFrameworkSecretIssued(current, user, sessionId));
+    });
+    const { account, team } = frameworkAccount(state, caller, body);
     const ca = trustedCas(keys);
     const { master: masters, zookeeper } = addressesOf(replica.view);
     const [, servers = ""] = zookeeper.split(/\/+/);

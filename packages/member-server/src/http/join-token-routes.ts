@@ -1,15 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { joinTokenRequestSchema, type NewJoinToken } from "@mesolite/api";
-import { ok } from "@mesolite/base";
-import {
-  addJoinToken,
-  formatJoinToken,
-  mastersOf,
-  memberMasters,
-  revokeJoinToken,
-  validJoinTokens,
-  withoutOrphanedAccess,
-} from "@mesolite/membership";
+import { addJoinToken, formatJoinToken, mastersOf, memberMasters, revokeJoinToken, validJoinTokens } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { certificateSha256, sha256 } from "../machine/certificates.ts";
@@ -29,11 +20,7 @@ export const joinTokenRoutes = {
     const [id, secret] = [randomBytes(5).toString("hex"), randomBytes(16).toString("hex")];
     const info = { id, role, expiresAtMs: Date.now() + lifetimeSeconds * 1_000, createdBy: principal };
     audit.recordSubjects(request.raw, [`${role} token ${id}`]);
-    const state = await change((before) => {
-      const added = addJoinToken(before, { ...info, secretSha256: sha256(secret) }, Date.now());
-      // The caller may have been removed since it was authenticated.
-      return added.ok ? ok(withoutOrphanedAccess(added.value)) : added;
-    });
+    const state = await change((before) => addJoinToken(before, { ...info, secretSha256: sha256(secret) }, Date.now()));
     // This master comes first, because it is known to be running.
     const addresses = memberMasters({ masters: mastersOf(state) })
       .toSorted((a, b) => Number(b.id === config.id) - Number(a.id === config.id))

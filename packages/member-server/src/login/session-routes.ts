@@ -22,6 +22,7 @@ import {
 } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
+import { newPassword } from "../frameworks/framework-secret.ts";
 import { passwordHashOf } from "../http/access-changer.ts";
 import { awaitReload } from "../http/await-reload.ts";
 import { type Caller, readJsonBody, type Routes } from "../http/route.ts";
@@ -92,7 +93,10 @@ export const sessionRoutes = {
       return { ...jsonResponse(ended), headers: { "Set-Cookie": endedSessionCookie } };
     }
     await context.store.change((state) => {
-      const result = revokeSession(state, found, Date.now());
+      const result = revokeSession(state, found, Date.now(), () => {
+        const { password, passwordSalt } = newPassword(context.keys, "framework");
+        return { ...verifiersOf(password), passwordSalt };
+      });
       ended = result.ended;
       return ok(result.state);
     });

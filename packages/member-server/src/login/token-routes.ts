@@ -27,17 +27,28 @@ export const tokenRoutes = {
     if (team === undefined) throw new ClusterError("invalidField", "A token belongs to one team. Name it with --team");
     const [password, createdAtMs] = [clusterPassword(), Date.now()];
     const token = { name, team, createdBy: caller.principal, createdAtMs, expiresAtMs: createdAtMs + lifetimeSeconds * 1_000 };
-    await change((state) => addToken(state, token, verifiersOf(password)));
+    const stored = namedTokens(await change((state) => addToken(state, token, verifiersOf(password))));
+    const principal = stored.find((one) => one.name === name && one.team === team)?.principal ?? tokenPrincipalPrefix + name;
+    context.audit.recordSubjects(request.raw, [principal]);
     await awaitReload(context);
-    return jsonResponse({ ...token, token: formatNamedToken(name, password) }, 201);
+    return jsonResponse(
+      { ...token, principal, token: formatNamedToken(principal.slice(tokenPrincipalPrefix.length), password) },
+      201,
+    );
   },
 
-  async revokeToken({ params: { name = "" } }, caller, context) {
-    await context.store.change((state) =>
-      tokensFor(state, caller).some((token) => token.name === name)
-        ? removeUser(state, tokenPrincipalPrefix + name)
-        : refuse("notFound", `You have no token named ${oneLine(name, 100)}. \`mesolite token list\` shows yours`),
-    );
+  async revokeToken({ params: { name = "" }, query }, caller, context) {
+    await context.store.change((state) => {
+      const found = tokensFor(state, caller).filter((one) => one.name === name && one.team === (query.get("team") ?? one.team));
+      if (found.length > 1)
+        return refuse(
+          "conflict",
+          `Several teams have a token named ${name}. Name one with --team: ${found.map(({ team }) => team).join(", ")}`,
+        );
+      return found[0]?.principal
+        ? removeUser(state, found[0].principal)
+        : refuse("notFound", `You have no token named ${oneLine(name, 100)}. \`mesolite token list\` shows yours`);
+    });
     await awaitReload(context);
     return { status: 204 };
   },
@@ -46,7 +57,7 @@ export const tokenRoutes = {
 /** A token sees only itself. */
 function tokensFor(state: ClusterState, caller: Caller): NamedToken[] {
   const { principal } = caller;
-  return namedTokens(state).filter(({ name, team }) =>
-    isTokenName(principal) ? principal === tokenPrincipalPrefix + name : mayActForTeam(caller, team),
+  return namedTokens(state).filter((token) =>
+    isTokenName(principal) ? principal === token.principal : mayActForTeam(caller, token.team),
   );
 }

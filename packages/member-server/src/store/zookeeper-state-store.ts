@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { array, object, string, unknown } from "@mesolite/api/schema";
 import { assert, parseJsonText, type Result } from "@mesolite/base";
 import type { ZkSecurity } from "@mesolite/coordination";
-import { type ClusterState, type Refusal, validate } from "@mesolite/membership";
+import { type ClusterState, type Refusal, reviewAccess, validate } from "@mesolite/membership";
 import { creatorAcl, isZooKeeperError, parseZooKeeperAddress, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import type { StateStore } from "../member-context.ts";
@@ -89,7 +89,7 @@ export class ZooKeeperStateStore implements StateStore {
       if (stored.changeIds.includes(changeId)) return stored.state;
       const changed = orThrow(change(stored.state));
       if (changed === stored.state) return changed;
-      const state = { ...changed, revision: Math.max(changed.revision, stored.state.revision + 1) };
+      const state = { ...reviewAccess(stored.state, changed), revision: Math.max(changed.revision, stored.state.revision + 1) };
       const data = await encode({ state, changeIds: [...stored.changeIds, changeId].slice(-maxChangeIds) });
       await session.client.setData(session.path, data, stored.version, left());
       this.#options.replica.adoptState(state);

@@ -40,7 +40,13 @@ const texts = catalogue({
       "The session has ended. If it was stolen, check the audit log for changed apps and settings, joined machines, and downloaded credentials.",
     revoked: "Also revoked:",
     remaining: "Created by its user, and still working:",
-    kinds: { token: "token", joinToken: "join token", user: "password of", channel: "channel" },
+    kinds: {
+      token: "token",
+      joinToken: "join token",
+      user: "password of",
+      channel: "channel",
+      frameworkSecret: "framework secret of",
+    },
   },
   zh: {
     tokens: "令牌",
@@ -63,7 +69,7 @@ const texts = catalogue({
     ended: "会话已结束。如果它曾被盗用，请在审计日志中检查被更改的应用和设置、新加入的机器以及被下载的凭据。",
     revoked: "同时吊销：",
     remaining: "由该用户创建且仍然有效：",
-    kinds: { token: "令牌", joinToken: "加入令牌", user: "用户密码", channel: "通知渠道" },
+    kinds: { token: "令牌", joinToken: "加入令牌", user: "用户密码", channel: "通知渠道", frameworkSecret: "框架密钥" },
   },
 });
 
@@ -98,7 +104,7 @@ export function AccessPage(): ReactNode {
             label={texts.tokens}
             rows={data.tokens}
             columns={tokenColumns}
-            rowKey={({ name }) => name}
+            rowKey={({ name, team }) => `${team}/${name}`}
             empty={texts.noToken}
           />
         )}
@@ -177,7 +183,7 @@ const tokenColumns: CellColumn<NamedToken>[] = [
   },
   ...lastColumns<NamedToken>(
     ({ name }) => name,
-    ({ name }) => cluster.call("DELETE /tokens/{name}", { params: { name } }),
+    ({ name, team }) => cluster.call("DELETE /tokens/{name}", { params: { name }, query: { team } }),
   ),
 ];
 
