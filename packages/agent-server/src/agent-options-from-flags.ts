@@ -107,6 +107,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     runtimeDir,
     repairsCheckpoint: !flags.strict,
     minFreeDiskBytes: flags.min_free_disk,
+    minFreeMemoryBytes: flags.min_free_memory,
     auth: withExecutorAuthentication(flags, operatorAuth, tokens),
     httpCredentials,
     executorTokens: tokens,

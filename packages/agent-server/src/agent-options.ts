@@ -35,6 +35,8 @@ export interface AgentOptions {
   readonly repairsCheckpoint?: boolean;
   /** `--min_free_disk` */
   readonly minFreeDiskBytes?: number | undefined;
+  /** `--min_free_memory` */
+  readonly minFreeMemoryBytes?: number | undefined;
   readonly logDir?: string | undefined;
   /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
   readonly flags?: AgentServerFlags;

@@ -319,6 +319,12 @@ export const agentFlags = [
     "Space to keep free on the disk of --work_dir, up to 10% of its size. With less, the agent starts no tasks, and kills those that are filling the disk. Disabled by default and with 0B",
   ),
   flag(
+    "min_free_memory",
+    "bytes",
+    undefined,
+    "Memory and swap space to keep available, up to 5% of the memory. With less, the agent kills the task that is furthest above its reservation. Disabled by default and with 0B",
+  ),
+  flag(
     "default_container_disk",
     "bytes",
     undefined,

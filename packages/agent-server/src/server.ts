@@ -14,7 +14,7 @@ import {
   measuredTasks,
 } from "@mesolite/agent";
 import { errorMessage } from "@mesolite/base/error-message";
-import { type Containerizer, NestedContainers, withPauses, VolumeMeter } from "@mesolite/containers";
+import { type Containerizer, MemoryMeter, NestedContainers, VolumeMeter, withPauses } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
 import { clusterUrl, type LibprocessNode } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
@@ -57,7 +57,8 @@ import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
 import { withIdentityCopy } from "./work-dir/identity-copy.ts";
 import { repairCheckpoint, volumeDirectories } from "./work-dir/repair-checkpoint.ts";
 import { DiskGuard } from "./disk-guard/disk-guard.ts";
-import { evictableContainers } from "./disk-guard/evictable-containers.ts";
+import { evictableContainers } from "./eviction/evictable-containers.ts";
+import { MemoryGuard } from "./memory-guard/memory-guard.ts";
 import { ExtraDisks } from "./volumes/extra-disks.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
@@ -71,6 +72,8 @@ const frameworkMessageNames: ReadonlySet<string> = new Set<(typeof agentInboundN
 ]);
 /** systemd cuts a shutdown short after 30 minutes, and the other daemons and the file systems need some of that time. */
 const maxShutdownMs = 25 * 60_000;
+/** How often the free disk space and memory are read. */
+const guardIntervalMs = 200;
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
@@ -101,7 +104,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const env = nodeEnv();
   const warn = (message: string): void => log.warn(message);
   const { workDir } = config;
-  const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0 } = options;
+  const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0, minFreeMemoryBytes = 0 } = options;
   if (repairsCheckpoint) await repair(options);
   const store = await server.openStore(`${workDir}/meta`, "work_dir");
   const checkpoint = repairsCheckpoint ? withIdentityCopy(store, workDir, warn) : store;
@@ -125,11 +128,28 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   });
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
-  const evictable = minFreeBytes > 0 ? evictableContainers(backends, warn) : undefined;
+  const evictable = minFreeBytes > 0 || minFreeMemoryBytes > 0 ? evictableContainers(backends, warn) : undefined;
   const guards = [workDir, disks.volumeDisk?.mountPoint].flatMap((path) =>
-    evictable && path !== undefined ? new DiskGuard({ workDir: path, minFreeBytes, containers: evictable, warn }) : [],
+    evictable && minFreeBytes > 0 && path !== undefined
+      ? new DiskGuard({ workDir: path, minFreeBytes, containers: evictable, warn })
+      : [],
   );
-  for (const guard of guards) server.onStop(() => guard.stop());
+  const memoryGuard =
+    evictable && minFreeMemoryBytes > 0
+      ? new MemoryGuard({
+          minFreeBytes: minFreeMemoryBytes,
+          containers: evictable,
+          meter: new MemoryMeter(options.isolation.hierarchy),
+          onShortage: (isShort) => feed({ kind: "memoryShortage", isShort }),
+          warn,
+        })
+      : undefined;
+  let guardTimer: NodeJS.Timeout | undefined;
+  server.onStop(() => clearInterval(guardTimer));
+  const checkGuards = (): void => {
+    disk.reportChange();
+    for (const guard of [...guards, memoryGuard]) void guard?.check();
+  };
   const core = new Agent();
   const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state), disks);
   const containerizer = volumeGuard.watch(
@@ -150,7 +170,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     recover: async (specs) => {
       const found = await nested.recover(specs, config.recover === "reconnect");
       // An earlier baseline would count all data of the recovered containers as growth.
-      for (const guard of guards) guard.start(() => disk.reportChange());
+      if (evictable) guardTimer = setInterval(checkGuards, guardIntervalMs).unref();
       return found;
     },
   };

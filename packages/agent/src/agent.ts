@@ -149,6 +149,9 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
     case "diskUsage":
       recordDiskShortage(turn, event.shortage);
       return onDiskUsage(turn, event.fraction);
+    case "memoryShortage":
+      turn.state.isShortOfMemory = event.isShort;
+      return reportCondition(turn);
     case "volumesArranged":
       return onVolumesArranged(turn, event.done, event.problems);
     case "pathRemoved":
@@ -315,7 +318,11 @@ function recordDiskShortage(turn: Turn, shortage: string | undefined): void {
   const isFull = shortage !== undefined;
   if (wasFull || isFull) retryVolumeSteps(turn);
   state.diskShortage = shortage;
-  // Send an unsolicited pong. Otherwise the master would learn that the disk is full, or has space again, only after its next
-  // ping.
-  if (wasFull !== isFull && state.phase === "running" && state.masterPid !== undefined) sendPong(turn, state.masterPid);
+  if (wasFull !== isFull) reportCondition(turn);
+}
+
+/** Sends an unsolicited pong. Otherwise the master would learn of the change only after its next ping. */
+function reportCondition(turn: Turn): void {
+  const { phase, masterPid } = turn.state;
+  if (phase === "running" && masterPid !== undefined) sendPong(turn, masterPid);
 }

@@ -766,6 +766,7 @@ const failureKindSchema = enumOf(
   [
     "diskFull",
     "memoryLimit",
+    "machineOutOfMemory",
     "diskLimit",
     "volumeLimit",
     "commandNotFound",

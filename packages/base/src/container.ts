@@ -510,3 +510,6 @@ export type ImageReport =
   /** The work continues. Repeating the query returns its result. */
   | { readonly state: "pending" }
   | { readonly state: "failed"; readonly message: string };
+
+/** Starts the message of a task that was killed because of the machine's memory, and not because of its own limit. */
+export const machineOutOfMemory = "The machine ran out of memory";

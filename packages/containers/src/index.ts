@@ -54,3 +54,4 @@ export { withDecryptedSecrets, type SecretOptions } from "./secrets/decrypt-secr
 export * from "./scripted/index.ts";
 export { isAddressOrRange } from "@mesolite/host-network";
 export { PrivatePortsIsolator } from "./isolators/ports/private-ports-isolator.ts";
+export { type MachineMemory, MemoryMeter } from "./cgroup/machine-memory.ts";

@@ -199,3 +199,19 @@ describe("default spreading", () => {
     );
   });
 });
+
+test.each([true, false])(
+  "a machine that is short of memory gets only what fits nowhere else (spreading: %s)",
+  (spreadInstances) => {
+    const [short, roomy] = agents(2, 0.5);
+    const attributes = [{ name: "mesolite_memory", type: "TEXT" as const, text: { value: "low" } }];
+    const c = new FakeCluster([{ ...short!, attributes }, roomy!], { spreadInstances }).start();
+    const onShort = () => c.running("/a").filter(({ agent }) => agent.id === short!.id).length;
+    c.http("POST", "/v2/apps", sleepApp("/a", 4, { cpus: 0.1 }));
+    c.advance(20_000);
+    expect([c.running("/a").length, onShort()]).toEqual([4, 0]);
+    c.http("PUT", "/v2/apps//a", { instances: 8 });
+    c.advance(20_000);
+    expect([c.running("/a").length, onShort()]).toEqual([8, 3]);
+  },
+);

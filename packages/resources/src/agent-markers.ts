@@ -11,6 +11,9 @@ export const noVolumesAttribute: Attribute = {
 /** The agent rejects launches until its work directory has free space. */
 export const fullDiskAttribute: Attribute = { name: "mesolite_disk", type: "TEXT", text: { value: "full" } };
 
+/** The machine has little available memory, whatever its tasks have reserved. It still accepts launches. */
+export const lowMemoryAttribute: Attribute = { name: "mesolite_memory", type: "TEXT", text: { value: "low" } };
+
 /**
  * The agent cannot run images. This is the normal state of an agent with default flags, so only frameworks that have
  * `imageAwareLabel` get this attribute in their offers.

@@ -67,6 +67,7 @@ export { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersio
 export {
   failedPartAttributes,
   fullDiskAttribute,
+  lowMemoryAttribute,
   hasMarker,
   imageAwareLabel,
   noImagesAttribute,

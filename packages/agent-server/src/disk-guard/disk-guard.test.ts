@@ -5,7 +5,7 @@ import type { ContainerSpec } from "@mesolite/base";
 import type { ContainerExited, Containerizer } from "@mesolite/containers";
 import { expect, onTestFinished, test } from "vitest";
 import { DiskGuard } from "./disk-guard.ts";
-import { evictableContainers } from "./evictable-containers.ts";
+import { evictableContainers } from "../eviction/evictable-containers.ts";
 
 const mib = 2 ** 20;
 

@@ -1,7 +1,7 @@
 /** Implements --min_free_disk. Checking the free space is cheap and frequent. Containers are measured only when it has changed. */
 import { statfsSync } from "node:fs";
 import { formatBytes } from "@mesolite/base";
-import type { EvictableContainers } from "./evictable-containers.ts";
+import type { EvictableContainers } from "../eviction/evictable-containers.ts";
 import { type DiskSample, findFillers, type Growth } from "./find-fillers.ts";
 import { measureOpenFiles } from "./measure-open-files.ts";
 import { type DiskUnit, measureStores } from "./measure-stores.ts";
@@ -24,7 +24,6 @@ interface Watch {
 }
 
 const mib = 2 ** 20;
-const pollIntervalMs = 200;
 const minFreeInodes = 10_000;
 /** Limits both minimums on a small file system. */
 const maxProtectedShare = 0.1;
@@ -42,22 +41,9 @@ export class DiskGuard {
   readonly #watches: readonly Watch[] = (["bytes", "inodes"] as const).map((unit) => ({ unit, measuredAtMs: 0, notBeforeMs: 0 }));
   readonly #lastFree = { bytes: Infinity, inodes: Infinity };
   readonly #busy = new Set<Watch>();
-  #timer: NodeJS.Timeout | undefined;
 
   constructor(options: DiskGuardOptions) {
     this.#options = options;
-  }
-
-  /** @param onPoll called before each check, so that the caller can react to a change of `shortage` */
-  start(onPoll: () => void): void {
-    this.#timer = setInterval(() => {
-      onPoll();
-      void this.check();
-    }, pollIntervalMs).unref();
-  }
-
-  stop(): void {
-    clearInterval(this.#timer);
   }
 
   /** Returns why no task may start, or undefined. */
@@ -121,7 +107,15 @@ export class DiskGuard {
     watch.baseline = baseline;
     const message = ({ amount, openFile }: Growth): string =>
       `Killed because the agent's disk is full and this task was filling it: it added ${amountText(amount, unit)}${openFile ? ` to ${openFile}` : ""}, and ${amountText(sample.free, unit)} were left. Its sandbox was emptied except for the logs, and its volumes are kept`;
-    await Promise.all([...fillers].map(([containerId, growth]) => containers.evict(containerId, message(growth))));
+    await Promise.all(
+      [...fillers].map(([containerId, growth]) =>
+        containers.evict(
+          containerId,
+          { reason: "REASON_CONTAINER_LIMITATION_DISK", message: message(growth) },
+          { freesDisk: true },
+        ),
+      ),
+    );
   }
 
   #volumePaths(): readonly string[] {

@@ -1,7 +1,7 @@
 /** Finds what `du` of a container's directories cannot: its files in host directories, and deleted files that are still open. */
 import { lstat, readdir, readFile, readlink, stat } from "node:fs/promises";
 import type { MeasuredStore } from "./find-fillers.ts";
-import type { GuardedContainer } from "./measure-stores.ts";
+import type { GuardedContainer } from "../eviction/evictable-containers.ts";
 
 /** Limits the cost of a server with many connections. Log files usually have low numbers. */
 const maxDescriptor = 256;

@@ -1,17 +1,10 @@
 import { execFile } from "node:child_process";
 import { stat } from "node:fs/promises";
-import type { ContainerSpec } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
+import type { GuardedContainer } from "../eviction/evictable-containers.ts";
 import type { MeasuredStore } from "./find-fillers.ts";
 
 export type DiskUnit = "bytes" | "inodes";
-
-/** What is needed to measure a running container. */
-export interface GuardedContainer extends Pick<ContainerSpec, "containerId" | "sandboxDir" | "taskId"> {
-  readonly rootId: string;
-  readonly pid: number | undefined;
-  readonly volumePaths: readonly string[];
-}
 
 /** Keeps a command line of `du` far below the kernel's limit. */
 const pathsPerCall = 200;

@@ -327,10 +327,14 @@ export function onPing(turn: Turn, from: string, connected: boolean): void {
   beginRegistration(turn);
 }
 
-/** A pong also reports whether the disk is full, and whether the machine is shutting down. */
+/** A pong also reports whether the disk is full, whether memory is short, and whether the machine is shutting down. */
 export function sendPong(turn: Turn, to: string): void {
-  const { diskShortage, machineShutdown } = turn.state;
-  const body = { ...(diskShortage !== undefined && { disk_full: true }), ...(machineShutdown && { shutting_down: true }) };
+  const { diskShortage, isShortOfMemory, machineShutdown } = turn.state;
+  const body = {
+    ...(diskShortage !== undefined && { disk_full: true }),
+    ...(isShortOfMemory && { low_memory: true }),
+    ...(machineShutdown && { shutting_down: true }),
+  };
   send(turn, to, { name: "mesos.internal.PongSlaveMessage", body });
 }
 

@@ -96,6 +96,7 @@ export interface AgentState {
   readonly previousHostname: string | undefined;
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
+  isShortOfMemory?: boolean;
   readonly oversubscription: OversubscriptionState;
   readonly startedAtMs: number;
   recoveredAtMs: number | undefined;

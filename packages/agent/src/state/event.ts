@@ -183,6 +183,8 @@ export type AgentEvent =
    * the disk becomes full or has free space again. `shortage` says why the disk is full.
    */
   | { readonly kind: "diskUsage"; readonly fraction: number; readonly shortage?: string | undefined }
+  /** The machine has become short of available memory, or has enough again. */
+  | { readonly kind: "memoryShortage"; readonly isShort: boolean }
   /** The result of `removePath`. If `error` is set, the failure is counted and the removal is retried later. */
   | { readonly kind: "pathRemoved"; readonly path: string; readonly error?: string }
   /** The contents of `<work_dir>/slaves`. Sent once after startup. */

@@ -1,4 +1,5 @@
 import { spanText } from "@mesolite/base/span-text";
+import { lowMemoryAttribute } from "@mesolite/resources";
 import { fieldLines, sections, table } from "../terminal/listing.ts";
 import type { AgentStatus } from "./agent-status.ts";
 
@@ -25,7 +26,8 @@ function machineOf({ machine, attributes }: AgentStatus): string | undefined {
   return machine ?? attributes?.["machine"]?.toString();
 }
 
-function stateText({ state, sinceMs }: AgentStatus, nowMs: number): string {
+function stateText({ state, sinceMs, attributes = {} }: AgentStatus, nowMs: number): string {
+  if (state === "active" && lowMemoryAttribute.name in attributes) return "Low on memory";
   const name = state === "diskFull" ? "Disk full" : state.charAt(0).toUpperCase() + state.slice(1);
   const isAway = state === "missing" || state === "unreachable";
   return isAway && sinceMs !== undefined ? `${name} for ${spanText(Math.max(0, nowMs - sinceMs))}` : name;

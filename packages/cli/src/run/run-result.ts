@@ -1,5 +1,5 @@
 import type { FinishedJobRun, JobRunTask } from "@mesolite/api";
-import { signalNames } from "@mesolite/base";
+import { machineOutOfMemory, signalNames } from "@mesolite/base";
 
 /** The exit status if the command has none of its own, as for `docker run`. */
 export const noExitStatus = 125;
@@ -24,7 +24,7 @@ export function failureOf({ reason, lastTask }: Pick<FinishedJobRun, "reason" | 
   if (reason !== undefined) return { exitStatus: noExitStatus, problem: "the run was canceled" };
   const { message = "no message", rank } = lastTask ?? {};
   const problem = `${rank === undefined ? "the run" : `rank ${rank}`} failed: ${message}`;
-  if (message.startsWith("Memory limit exceeded"))
+  if (message.startsWith("Memory limit exceeded") || message.startsWith(machineOutOfMemory))
     return {
       exitStatus: noExitStatus,
       problem: `${problem.replace(/\s*MEMORY STATISTICS.*/s, "")}. Request more memory with --mem`,

@@ -56,7 +56,8 @@ export function vacateRoot(hierarchy: string): void {
     }
 }
 
-const dropPriority = 'echo 0 2> /dev/null > "$0"; ionice -c 0 -p $$ 2> /dev/null; exec "$@"';
+const dropPriority =
+  'echo 0 2> /dev/null > "$0"; echo 0 2> /dev/null > /proc/self/oom_score_adj; ionice -c 0 -p $$ 2> /dev/null; exec "$@"';
 
 /** Returns the program and the arguments that run a command without the agent's priority, for tasks and for bulk work. */
 export function withoutPriority(program: string, args: readonly string[]): [string, readonly string[]] {

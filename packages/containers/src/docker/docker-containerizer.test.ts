@@ -213,7 +213,12 @@ test.each([
     "Memory limit exceeded: Requested: 32MB Maximum Used: 32MB",
   ],
   ["one of several processes, but which still succeeded", { ExitCode: 0 }, limits, undefined],
-  ["a process although the container has no limit", { ExitCode: 137 }, {}, undefined],
+  [
+    "a process although the container has no limit",
+    { ExitCode: 137 },
+    {},
+    "The machine ran out of memory, and the kernel killed a process of this task",
+  ],
 ])("a container in which the kernel killed %s", async (_, state, HostConfig, message) => {
   const containerizer = make();
   Object.assign(ended, { state: { ...state, OOMKilled: true }, limits: HostConfig });

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { exitOf } from "./docker-exit.ts";
+import { exitOf, memoryLimitationOf } from "./docker-exit.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 
 const exited = { Id: "c1", State: { ExitCode: 0, FinishedAt: "2026-01-02T00:00:00Z" } } as InspectResponse;
@@ -19,4 +19,16 @@ test.each([
     call: () => Promise.resolve({ Created, Options: { "com.docker.network.bridge.default_bridge": "true" } }),
   };
   expect(await exitOf(engine as unknown as Engine, exited)).toEqual({ kind: "exited", code: 0, isInterrupted });
+});
+
+test.each([
+  ["its own limit", [{ victimOf: "docker-id.scope", limitOf: "docker-id.scope" }], 0, /^Memory limit exceeded: Requested: 400MB/],
+  ["the host", [{ victimOf: "id", limitOf: undefined }], 9000, /^The machine ran out of memory, and the kernel/],
+  ["a machine that is a container", [{ victimOf: "id", limitOf: "machine" }], 9000, /^The machine ran out of memory/],
+  ["an unknown cause on a large machine", [], 9000, /^Memory limit exceeded/],
+  ["an unknown cause on a full machine", [], 500, /reached its limit of 400MB or the machine ran out of memory$/],
+])("an OOM kill by %s is reported as that", (_, kills, availableMiB, message) => {
+  const response = { Id: "id", State: { OOMKilled: true, ExitCode: 137 }, HostConfig: { Memory: 400 * 2 ** 20 } };
+  const machine = () => ({ totalBytes: 10_000 * 2 ** 20, availableBytes: availableMiB * 2 ** 20, freeSwapBytes: 0 });
+  expect(memoryLimitationOf(response as never, () => kills, { machine })?.message).toMatch(message);
 });

@@ -1,6 +1,8 @@
 /** Signals Docker containers, waits for them to exit, and detects OOM kills. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatBytes, type Limitation, type Exit } from "@mesolite/base";
+import { MemoryMeter } from "../cgroup/machine-memory.ts";
+import { kernelOomKills, killedForMachine, type OomKills } from "../isolators/memory/oom-kills.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 
@@ -89,15 +91,23 @@ async function wasStopped(engine: Engine, id: string, finishedAtMs: number): Pro
   }
 }
 
-export function memoryLimitationOf(response: InspectResponse): Limitation | undefined {
-  const { OOMKilled, ExitCode } = response.State;
-  const { Memory = 0 } = response.HostConfig;
-  // OOMKilled alone does not prove that the container failed because of its own memory limit. The engine also sets the flag when
-  // the whole host ran out of memory, and when the container succeeded although one of its processes was OOM-killed.
-  if (!OOMKilled || ExitCode === 0 || Memory === 0) return undefined;
+/** The engine sets `OOMKilled` whether the container or the machine ran out of memory, and even if the container has succeeded. */
+export function memoryLimitationOf(
+  { Id, State, HostConfig: { Memory = 0 } }: InspectResponse,
+  oomKills: OomKills = kernelOomKills,
+  meter: Pick<MemoryMeter, "machine"> = new MemoryMeter(),
+): Limitation | undefined {
+  if (!State.OOMKilled || State.ExitCode === 0) return undefined;
+  const reason = "REASON_CONTAINER_LIMITATION_MEMORY";
+  const last = oomKills().findLast(({ victimOf }) => victimOf.includes(Id));
+  if (Memory === 0 || (last && !last.limitOf?.includes(Id))) return killedForMachine;
   const limit = formatBytes(Memory);
-  return {
-    reason: "REASON_CONTAINER_LIMITATION_MEMORY",
-    message: `Memory limit exceeded: Requested: ${limit} Maximum Used: ${limit}`,
-  };
+  // Without the kernel's record, the limit is the cause only if the machine has ample room for it.
+  const { availableBytes = 0, totalBytes = 0 } = last ? {} : (meter.machine() ?? {});
+  return last || availableBytes > Memory + totalBytes / 10
+    ? { reason, message: `Memory limit exceeded: Requested: ${limit} Maximum Used: ${limit}` }
+    : {
+        reason,
+        message: `The kernel killed a process, because the task reached its limit of ${limit} or the machine ran out of memory`,
+      };
 }

@@ -58,6 +58,8 @@ export interface Isolator {
    * killed.
    */
   limitation?(containerId: string): Limitation | undefined;
+  /** Explains why a process container was killed with SIGKILL, although neither it nor its ancestors have exceeded a limit. */
+  causeOfFailure?(containerId: string): Limitation | undefined;
   /**
    * Polled together with `limitation`. If the container was throttled, returns a notice, which is sent to the framework and
    * written to the sandbox. The isolator itself must limit how often it returns a notice.

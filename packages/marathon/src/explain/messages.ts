@@ -492,6 +492,8 @@ function constraintText({ drop, instead }: ChangeOf<"constraint">): string {
 
 const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   diskFull: freeDiskText,
+  machineOutOfMemory:
+    "raise mem (mem_reservation in Compose) to what the tasks need, or look for a leak. A task above its reservation is killed first when its machine runs out of memory",
   memoryLimit: "raise mem: the tasks exceed their memory limit",
   diskLimit: "raise disk: the tasks exceed their disk limit",
   volumeLimit: "enlarge the volume: its data exceeds its size",

@@ -3,6 +3,7 @@
  * agents are those with a queued offer, and those whose offer is about to arrive. An offer is thus used in bulk, and a large
  * scale-up needs few ACCEPT calls.
  */
+import { hasMarker, lowMemoryAttribute } from "@mesolite/resources";
 import type { Offer } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
 import { roleOffers } from "../state/spread-state.ts";
@@ -20,21 +21,21 @@ export function shareOf(turn: Turn, round: MatchRound, app: App, offer: Offer, s
   const { state, nowMs } = turn;
   const agentId = offer.agent_id.value;
   const sizes = state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt);
-  const own = sizes.get(agentId) ?? 0;
+  const own = (sizes.get(agentId) ?? 0) + handicapOf(offer);
   if (scheduled === 0 || (own === 0 && scheduled === 1)) return scheduled;
   const key = keyOf(app);
   const { queued, expected } = agentsOf(turn, round, app.role);
   const others = new Map<number, number>();
   let room = 0;
-  const add = (id: string): void => {
+  const add = (id: string, other?: Offer): void => {
     if (id === agentId) return;
-    const size = sizes.get(id) ?? 0;
+    const size = (sizes.get(id) ?? 0) + (other ? handicapOf(other) : 0);
     others.set(size, (others.get(size) ?? 0) + 1);
     room += Math.max(0, own - size);
   };
   let visited = 0;
   for (const [id, offerId] of queued) {
-    if (state.spread.skipped.get(offerId)?.has(key) ?? true) add(id);
+    if (state.spread.skipped.get(offerId)?.has(key) ?? true) add(id, state.offers.get(offerId));
     visited++;
     if (room < scheduled) continue;
     // All instances fit on agents that have fewer than this one, so the remaining agents cannot change the result.
@@ -51,6 +52,11 @@ export function shareOf(turn: Turn, round: MatchRound, app: App, offer: Offer, s
     setTimer(turn, `spread/${app.role}`, role.holdUntilMs, { kind: "matchOffers" });
   }
   return heldShare;
+}
+
+/** A machine that is short of memory counts as having this many more instances, so it gets only those that fit nowhere else. */
+export function handicapOf(offer: Offer): number {
+  return hasMarker(offer, lowMemoryAttribute) ? 1_000_000 : 0;
 }
 
 /** Counting this many agents takes about as long as one failed match attempt. */

@@ -24,7 +24,7 @@ import { strandedApps } from "../volumes/stranded-apps.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
-import { endExpiredHolds, shareOf } from "./default-spread.ts";
+import { endExpiredHolds, handicapOf, shareOf } from "./default-spread.ts";
 import { launchGangs } from "./launch-gangs.ts";
 import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
@@ -358,10 +358,12 @@ function* launchCandidates(
   const scheduled = scheduledOf(turn, round, app);
   // A large app stays a candidate for a while after its last launch. `countsByAgent` would then recount it in every batch.
   if (scheduled.length === 0) return;
-  const isSpread = spreadsByDefault(app, turn.state.config) && (offer.allocation_info?.role ?? app.role) === app.role;
+  const handicap = app.onEveryAgent || app.sidecar ? 0 : handicapOf(offer);
+  const isSpread =
+    (handicap > 0 || spreadsByDefault(app, turn.state.config)) && (offer.allocation_info?.role ?? app.role) === app.role;
   // Compute the agent's share only when the free share is used up. This saves that work if the app does not fit.
   const sizes = isSpread ? turn.state.instances.countsByAgent(app.id, app.versionInfo.lastConfigChangeAt) : undefined;
-  const free = freeShareOf(app) - (sizes?.get(offer.agent_id.value) ?? 0);
+  const free = freeShareOf(app) - (sizes?.get(offer.agent_id.value) ?? 0) - handicap;
   let share = isSpread ? undefined : Infinity;
   for (let launched = 0, [instance] = scheduled; instance; launched++, [instance] = scheduled) {
     if (launched >= free) share ??= launched + shareOf(turn, round, app, offer, scheduled.length);

@@ -34,7 +34,7 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
 export function pongReceived(
   turn: Turn,
   from: string,
-  { disk_full = false, shutting_down = false }: internal.PongSlaveMessage,
+  { disk_full = false, low_memory = false, shutting_down = false }: internal.PongSlaveMessage,
 ): void {
   const agentId = turn.state.agentsByPid.get(from) ?? "";
   const observer = turn.state.observers.get(agentId);
@@ -44,7 +44,16 @@ export function pongReceived(
   agentResponded(turn, agentId);
   cancelRemoval(turn, agentId, "silent");
   recordDiskState(turn, agentId, disk_full);
+  recordMemoryState(turn, agentId, low_memory);
   recordShutdown(turn, agentId, shutting_down);
+}
+
+function recordMemoryState(turn: Turn, agentId: string, isShort: boolean): void {
+  const agent = turn.state.agents.get(agentId);
+  if (!agent || (agent.isShortOfMemory === true) === isShort) return;
+  patchAgent(turn, agentId, { isShortOfMemory: isShort || undefined });
+  const name = `Agent ${agentId} (${agent.info.hostname})`;
+  log(turn, isShort ? "warn" : "info", `${name} ${isShort ? "is short of memory" : "has enough memory again"}`);
 }
 
 function recordShutdown(turn: Turn, agentId: string, isShuttingDown: boolean): void {

@@ -2,6 +2,7 @@
 import {
   fullDiskAttribute,
   hasMarker,
+  lowMemoryAttribute,
   noImagesAttribute,
   noVolumesAttribute,
   platformAttributeName,
@@ -10,15 +11,19 @@ import {
 import type { AgentInfo, Attribute, Offer } from "@mesolite/wire";
 import type { AgentRecord } from "./agent.ts";
 
-type Marked = Pick<AgentRecord, "info" | "mayIgnoreVolumes" | "isDiskFull" | "cannotRunImages" | "imagePlatform">;
+type Marked = Pick<
+  AgentRecord,
+  "info" | "mayIgnoreVolumes" | "isDiskFull" | "isShortOfMemory" | "cannotRunImages" | "imagePlatform"
+>;
 
 function markersOf(
-  { mayIgnoreVolumes, isDiskFull, cannotRunImages, imagePlatform }: Marked,
+  { mayIgnoreVolumes, isDiskFull, isShortOfMemory, cannotRunImages, imagePlatform }: Marked,
   isImageAware: boolean,
 ): readonly Attribute[] {
   return [
     ...(mayIgnoreVolumes ? [noVolumesAttribute] : []),
     ...(isDiskFull ? [fullDiskAttribute] : []),
+    ...(isShortOfMemory ? [lowMemoryAttribute] : []),
     ...(cannotRunImages && isImageAware ? [noImagesAttribute] : []),
     ...(imagePlatform && isImageAware
       ? [{ name: platformAttributeName, type: "TEXT", text: { value: imagePlatform } } as const]

@@ -83,6 +83,8 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly mayIgnoreVolumes?: true | undefined;
   /** Whether the agent's disk is full, according to its last ping response. */
   readonly isDiskFull?: true | undefined;
+  /** Whether the machine has little available memory, according to the same response. */
+  readonly isShortOfMemory?: true | undefined;
   /** Set while the agent stops its tasks before a reboot or a power-off. */
   readonly isShuttingDown?: true | undefined;
   /** Set if the agent reported in its last registration that it cannot run images. */

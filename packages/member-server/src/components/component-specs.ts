@@ -243,6 +243,7 @@ function agentSettings(machine: Machine): Settings {
     // The agent repairs a damaged checkpoint, and stops a task that fills the disk.
     strict: "false",
     min_free_disk: "1GB",
+    min_free_memory: "100MB",
     private_ports: "compose",
     cluster_members_file: layout.members,
     // A master that is still recovering drops the first attempt.

@@ -1,6 +1,6 @@
 /**
- * Gives the daemons priority over tasks: cgroup weights for the CPU and the disk, and the real-time I/O class for disk schedulers
- * that ignore weights. The settings apply to running processes and are not part of the units, so ZooKeeper needs no restart, and
+ * Gives the daemons priority over tasks: cgroup weights for the CPU and the disk, the real-time I/O class for disk schedulers that
+ * ignore weights, and the last place in the order of the OOM killer. The settings apply to running processes and are not part of the units, so ZooKeeper needs no restart, and
  * a host that forbids one of them still starts the daemons.
  */
 import { execFile } from "node:child_process";
@@ -26,6 +26,8 @@ import { memberUnit, type Systemd, unitOf } from "./systemd.ts";
 const weightFactor = 10;
 /** Ten times the default, and the maximum of BFQ. */
 const ioWeight = 1_000;
+/** Below the score of every task. If a container forbids it, the tasks' scores are still higher by far. */
+const oomAdjustment = -900;
 /** systemd puts the instances of `mesolite@` into the slice. Docker containers are siblings of these units. */
 const preferredUnits = [memberUnit, "system-mesolite.slice", "docker.service", "containerd.service"];
 /** Old versions of systemd print the largest 64-bit number. */
@@ -51,12 +53,14 @@ export class DaemonPriority {
 
   /** The later children of the process inherit the priority. */
   async raise(pid: number): Promise<void> {
+    tryWrite(`/proc/${pid}/oom_score_adj`, oomAdjustment);
     await this.#attempt("CPU", () => this.#joinCgroup(pid));
     await this.#attempt("disk", () => setIoClass(pid, "realtime"));
   }
 
   /** Undoes `raise`. After a rollback, this process starts an earlier release, whose tasks would inherit the priority. */
   async restore(pid: number): Promise<void> {
+    tryWrite(`/proc/${pid}/oom_score_adj`, 0);
     await setIoClass(pid, "none").catch(() => {});
     if (!this.#origin) return;
     const { root, path } = this.#origin;
@@ -77,10 +81,12 @@ export class DaemonPriority {
         if (!(main > 0)) continue;
         this.#pids.set(unit, main);
         // The main process of these two is a shell: see handover-unit.ts.
-        for (const pid of [main, ...(unit === unitOf("dns") || unit === unitOf("proxy") ? childrenOf(main) : [])])
+        for (const pid of [main, ...(unit === unitOf("dns") || unit === unitOf("proxy") ? childrenOf(main) : [])]) {
+          tryWrite(`/proc/${pid}/oom_score_adj`, oomAdjustment);
           await (isManaged || this.#origin?.version === 2
             ? this.#attempt("disk", () => setIoClass(pid, "realtime"))
             : this.raise(pid));
+        }
       }
     });
   }

@@ -58,6 +58,7 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   killGraceExpired: true,
   linkBroken: true,
   masterDetected: true,
+  memoryShortage: true,
   operationRetryDue: true,
   pathRemoved: true,
   volumesArranged: true,

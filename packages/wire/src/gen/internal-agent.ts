@@ -851,9 +851,11 @@ export const PingSlaveMessage: MessageCodec<PingSlaveMessage> = /* @__PURE__ */ 
 export interface PongSlaveMessage {
   readonly disk_full?: boolean | undefined;
   readonly shutting_down?: boolean | undefined;
+  readonly low_memory?: boolean | undefined;
 }
 
 export function writePongSlaveMessage(w: Writer, m: PongSlaveMessage): void {
+  if (m.low_memory !== undefined) w.bool(8016, m.low_memory);
   if (m.shutting_down !== undefined) w.bool(8008, m.shutting_down);
   if (m.disk_full !== undefined) w.bool(8000, m.disk_full);
 }
@@ -869,6 +871,9 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
         break;
       case 8008:
         m.shutting_down = r.bool();
+        break;
+      case 8016:
+        m.low_memory = r.bool();
         break;
       default:
         r.skip(tag);
@@ -888,12 +893,17 @@ export function textPongSlaveMessage(m: PongSlaveMessage): string {
     text += comma + '"shutting_down":' + jsonPlain(m.shutting_down);
     comma = ",";
   }
+  if (m.low_memory !== undefined) {
+    text += comma + '"low_memory":' + jsonPlain(m.low_memory);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
 export const PongSlaveMessage: MessageCodec<PongSlaveMessage> = /* @__PURE__ */ messageCodec<PongSlaveMessage>("mesos.internal.PongSlaveMessage", writePongSlaveMessage, readPongSlaveMessage, textPongSlaveMessage, [
   ["disk_full", 1000, "optional", "bool"],
   ["shutting_down", 1001, "optional", "bool"],
+  ["low_memory", 1002, "optional", "bool"],
 ]);
 
 /** mesos.internal.DrainSlaveMessage */

@@ -7,7 +7,7 @@ import { memoryLimitFiles } from "../../cgroup/cgroup-limits.ts";
 import { type Cgroups, parseCounters, parseLimit } from "../../cgroup/cgroups.ts";
 import type { Limits } from "../../launch-plan.ts";
 import type { Isolator } from "../isolator.ts";
-import { kernelOomKills, type OomKills } from "./oom-kills.ts";
+import { kernelOomKills, killedForMachine, type OomKills } from "./oom-kills.ts";
 
 const limiting: Isolator = {
   prepare: ({ spec }) => ok({ limits: limitsOf(spec) }),
@@ -21,9 +21,9 @@ function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
 
 /** @param cgroups undefined for Docker containers, because the Docker Engine reports their usage and OOM kills */
 export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
+  oomKills(); // A long kernel log takes about a second to read, which must have happened when the first container exits.
   if (!cgroups) return limiting;
   const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
-  if (cgroups.version === 1) oomKills(); // Start reading the kernel log now, so that it has been read by the time the first container exits. A long log takes about a second to read.
   const read = (id: string, file: string) => cgroups.read(id, "memory", file);
   return {
     ...limiting,
@@ -36,6 +36,7 @@ export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills 
         statistics: (read(id, "memory.stat") ?? "").trim(),
       });
     },
+    causeOfFailure: (id) => (files.wasKilledForMachine(cgroups, id) ? killedForMachine : undefined),
     usage({ containerId }) {
       const statistics = read(containerId, "memory.stat");
       if (statistics === undefined) return {};
@@ -57,6 +58,8 @@ interface MemoryFiles {
   readonly anonymous: string;
   /** Whether the kernel killed a process in this container, or in a nested one, because this container reached its own limit. */
   readonly wasKilled: (cgroups: Cgroups, id: string, oomKills: OomKills) => boolean;
+  /** Whether the machine's memory was the cause of a kill, given that the limits of the container and its ancestors were not. */
+  readonly wasKilledForMachine: (cgroups: Cgroups, id: string) => boolean;
 }
 
 const filesV1: MemoryFiles = {
@@ -76,6 +79,8 @@ const filesV1: MemoryFiles = {
     const logged = oomKills().filter(({ victimOf }) => inside.includes(victimOf));
     return logged.length < kills || logged.some(({ limitOf }) => limitOf === id);
   },
+  wasKilledForMachine: (cgroups, id) =>
+    (parseCounters(cgroups.read(id, "memory", "memory.oom_control")).get("oom_kill") ?? 0) > 0,
 };
 
 const filesV2: MemoryFiles = {
@@ -90,6 +95,10 @@ const filesV2: MemoryFiles = {
     if ((events.get("oom_kill") ?? 0) === 0) return false;
     const own = cgroups.read(id, "memory", "memory.events.local");
     return ((own === undefined ? events : parseCounters(own)).get("oom") ?? 0) > 0;
+  },
+  wasKilledForMachine(cgroups, id) {
+    const events = parseCounters(cgroups.read(id, "memory", "memory.events"));
+    return (events.get("oom_kill") ?? 0) > 0 && !events.get("oom");
   },
 };
 

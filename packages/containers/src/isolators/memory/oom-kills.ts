@@ -3,6 +3,12 @@
  * out of memory.
  */
 import { constants, openSync, readSync } from "node:fs";
+import { type Limitation, machineOutOfMemory } from "@mesolite/base";
+
+export const killedForMachine: Limitation = {
+  reason: "REASON_CONTAINER_LIMITATION_MEMORY",
+  message: `${machineOutOfMemory}, and the kernel killed a process of this task`,
+};
 
 export interface OomKill {
   /** The name of the victim's cgroup. A container's cgroup is named after its id. */
@@ -67,7 +73,8 @@ export function oomKillsOf(open: () => (() => string | undefined) | undefined): 
  */
 export function parseOomKill(record: string): OomKill | undefined {
   const found = /^[0-7],[^;]*;oom-kill:constraint=.*?,(?:global_oom|oom_memcg=([^,]*)),task_memcg=([^,]*),/.exec(record);
-  const name = (path: string) => path.slice(path.lastIndexOf("/") + 1);
+  // With cgroup v2, the processes of a command and of a Podman container are in a child of the container's cgroup.
+  const name = (path: string): string => /([^/]*?)(?:\/leaf|\/container)?$/.exec(path)?.[1] ?? "";
   return found?.[2] === undefined
     ? undefined
     : { victimOf: name(found[2]), limitOf: found[1] === undefined ? undefined : name(found[1]) };

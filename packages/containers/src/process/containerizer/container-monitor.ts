@@ -1,4 +1,4 @@
-import type { Limitation } from "@mesolite/base";
+import type { Exit, Limitation } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { Isolator } from "../../isolators/isolator.ts";
 import { isSupervisor } from "../container-processes.ts";
@@ -46,6 +46,14 @@ export class ContainerMonitor {
     }
     const outer = this.#containers.get(parent);
     return outer && (outer.limitation ?? this.limitationOf(outer));
+  }
+
+  /** Returns the limit or the shortage that has ended the container. A shell reports a child's SIGKILL as status 137. */
+  causeOfExit(container: ProcessContainer, exit: Exit): Limitation | undefined {
+    const limitation = container.limitation ?? this.limitationOf(container);
+    const wasKilled = exit.kind === "signaled" ? exit.signal === 9 : exit.kind !== "exited" || exit.code === 137;
+    if (limitation || !wasKilled) return limitation;
+    return this.#isolators.map((isolator) => isolator.causeOfFailure?.(container.containerId)).find(Boolean);
   }
 
   reportThrottling({ containerId }: ProcessContainer): void {

@@ -381,7 +381,7 @@ export class ProcessContainerizer implements Containerizer {
     // log job has been removed, so it could wait forever.
     if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
-    const limitation = container.limitation ?? this.#monitor.limitationOf(container);
+    const limitation = this.#monitor.causeOfExit(container, exit);
     // Report any throttling, because it may have caused the command to fail.
     if (!limitation) this.#monitor.reportThrottling(container);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
@@ -417,7 +417,7 @@ export class ProcessContainerizer implements Containerizer {
     await killMembers(container, this.#options.cgroups);
     await this.#dependencies.logs.remove(spec.containerId);
     if (recovered.kind !== "exited") return recovered;
-    const limitation = this.#monitor.limitationOf(container);
+    const limitation = this.#monitor.causeOfExit(container, recovered.exit);
     return limitation ? { ...recovered, limitation } : recovered;
   }
 

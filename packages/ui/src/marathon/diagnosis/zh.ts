@@ -346,6 +346,8 @@ export const cause = renderer<Cause, "kind">("kind", {
 
 export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   diskFull: "请清理节点的磁盘空间",
+  machineOutOfMemory:
+    "请把 mem（Compose 中为 mem_reservation）调高到任务所需的大小，或检查是否有内存泄漏。机器内存耗尽时，超出预留量的任务会最先被终止",
   memoryLimit: "任务超出了内存限制，请调高 mem",
   diskLimit: "任务超出了磁盘限制，请调高 disk",
   commandNotFound: "节点或镜像中找不到该程序，请检查命令",

@@ -1,20 +1,34 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ContainerSpec } from "@mesolite/base";
+import type { ContainerSpec, Limitation } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { ContainerExited, Containerizer } from "@mesolite/containers";
 import { emptySandbox } from "./empty-sandbox.ts";
-import type { GuardedContainer } from "./measure-stores.ts";
+
+/** What is needed to measure a running container. */
+export interface GuardedContainer extends Pick<
+  ContainerSpec,
+  "containerId" | "sandboxDir" | "taskId" | "memMiB" | "memLimitMiB"
+> {
+  readonly rootId: string;
+  readonly pid: number | undefined;
+  readonly volumePaths: readonly string[];
+  /** Whether the definition protects the container from the kernel's OOM killer, which a team cannot do. */
+  readonly hasOwnOomScore: boolean;
+}
 
 export interface EvictableContainers extends Containerizer {
   /** Whether the sandbox holds the logs of a recent eviction, which garbage collection on a full disk would remove immediately. */
   hasRecentLogs(sandboxDir: string): boolean;
   running(): readonly GuardedContainer[];
-  /** Kills a top-level container, empties its sandbox and deletes its writable layer. Its volumes are kept. */
-  evict(containerId: string, message: string): Promise<void>;
+  /**
+   * Kills a top-level container. Its volumes are kept.
+   * @param options.freesDisk also empties its sandbox and deletes its writable layer
+   */
+  evict(containerId: string, limitation: Limitation, options?: { readonly freesDisk: boolean }): Promise<void>;
 }
 
 interface Eviction {
-  readonly message: string;
+  readonly limitation: Limitation;
   readonly exits: ContainerExited[];
   readonly onRootExit: () => void;
 }
@@ -35,10 +49,13 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
   let emptied: readonly { readonly sandboxDir: string; readonly atMs: number }[] = [];
   const listeners = new Set<(exited: ContainerExited) => void>();
 
-  function track({ containerId, parent, sandboxDir, taskId, volumes }: ContainerSpec, pid: number | undefined): void {
+  function track(spec: ContainerSpec, pid: number | undefined): void {
+    const { containerId, parent, sandboxDir, taskId, volumes, memMiB, memLimitMiB } = spec;
+    const hasOwnOomScore =
+      spec.docker?.parameters.some(({ key, value }) => key === "oom-score-adj" && Number(value) < 0) ?? false;
     const rootId = parent === undefined ? containerId : (running.get(parent)?.rootId ?? parent);
     const volumePaths = volumes.flatMap(({ hostPath, isPersistent, readOnly }) => (isPersistent && !readOnly && hostPath) || []);
-    running.set(containerId, { containerId, rootId, pid, sandboxDir, taskId, volumePaths });
+    running.set(containerId, { containerId, rootId, pid, sandboxDir, taskId, volumePaths, memMiB, memLimitMiB, hasOwnOomScore });
   }
 
   function report(exited: ContainerExited): void {
@@ -50,23 +67,29 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
     running.delete(exited.containerId);
     const eviction = evictions.get(rootId);
     if (!eviction) return report(exited);
-    eviction.exits.push({ ...exited, limitation: { reason: "REASON_CONTAINER_LIMITATION_DISK", message: eviction.message } });
+    eviction.exits.push({ ...exited, limitation: eviction.limitation });
     if (rootId === exited.containerId) eviction.onRootExit();
   });
 
-  async function killAndClean({ containerId, sandboxDir, taskId }: GuardedContainer, message: string): Promise<void> {
-    warn(`Container ${containerId} of ${taskId}: ${message}`);
+  async function killAndClean(
+    { containerId, sandboxDir, taskId }: GuardedContainer,
+    limitation: Limitation,
+    freesDisk: boolean,
+  ): Promise<void> {
+    warn(`Container ${containerId} of ${taskId}: ${limitation.message}`);
     const sandboxes = [...running.values()].filter(({ rootId }) => rootId === containerId).map((one) => one.sandboxDir);
     const exits: ContainerExited[] = [];
-    const exited = new Promise<void>((onRootExit) => evictions.set(containerId, { message, exits, onRootExit }));
+    const exited = new Promise<void>((onRootExit) => evictions.set(containerId, { limitation, exits, onRootExit }));
     try {
       await inner.kill(containerId, "SIGKILL");
       await exited;
-      await inner.destroy(containerId);
-      await Promise.all([emptySandbox(sandboxDir, sandboxes), inner.removeExited?.()]);
-      emptied = [...emptied, { sandboxDir, atMs: performance.now() }].slice(-maxRetainedLogs);
+      if (freesDisk) {
+        await inner.destroy(containerId);
+        await Promise.all([emptySandbox(sandboxDir, sandboxes), inner.removeExited?.()]);
+        emptied = [...emptied, { sandboxDir, atMs: performance.now() }].slice(-maxRetainedLogs);
+      }
     } catch (error) {
-      warn(`Failed to free the disk space of container ${containerId}: ${errorMessage(error)}`);
+      warn(`Failed to evict container ${containerId}: ${errorMessage(error)}`);
     }
     evictions.delete(containerId);
     exits.forEach(report);
@@ -77,10 +100,10 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
     running: () => [...running.values()],
     hasRecentLogs: (path) =>
       emptied.some(({ sandboxDir, atMs }) => sandboxDir === path && performance.now() - atMs < logRetentionMs),
-    async evict(containerId, message) {
+    async evict(containerId, limitation, { freesDisk } = { freesDisk: false }) {
       const container = running.get(containerId);
       if (container && !evictions.has(containerId))
-        await Promise.race([killAndClean(container, message), sleep(exitTimeoutMs, undefined, { ref: false })]);
+        await Promise.race([killAndClean(container, limitation, freesDisk), sleep(exitTimeoutMs, undefined, { ref: false })]);
     },
     async launch(spec, attempt, progress) {
       const outcome = await inner.launch(spec, attempt, progress);
@@ -94,6 +117,11 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
         if (state?.kind === "running") track(spec, state.pid);
       }
       return found;
+    },
+    updateResources(containerId, resources) {
+      const container = running.get(containerId);
+      if (container) running.set(containerId, { ...container, memMiB: resources.memMiB, memLimitMiB: resources.memLimitMiB });
+      return inner.updateResources(containerId, resources);
     },
     async destroy(containerId) {
       await inner.destroy(containerId);
