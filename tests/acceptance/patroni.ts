@@ -32,7 +32,7 @@ print(*(getattr(module, "__file__", "") for module in list(sys.modules.values())
     copies: [
       ...readdirSync(library).flatMap((name) => (/^(config-|test$)/.test(name) ? [] : `${library}/${name}`)),
       ...new Set(modules.match(new RegExp(`${packages}/[^/\\s]+`, "g"))),
-      ...readdirSync(packages).flatMap((name) => (name.startsWith("patroni-") ? `${packages}/${name}` : [])),
+      ...readdirSync(packages).flatMap((name) => (name.endsWith("-info") ? `${packages}/${name}` : [])),
       `/usr/share/postgresql/${version}`,
       "/usr/share/zoneinfo/UTC",
       "/usr/lib/locale/C.utf8",
