@@ -206,6 +206,8 @@ export const directoryOrder = {
     "eviction/",
     "disk-guard/",
     "memory-guard/",
+    "storage-guard/",
+    "guards.ts",
     "volumes/",
     "http/",
     "server.ts",

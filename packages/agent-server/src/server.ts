@@ -14,7 +14,7 @@ import {
   measuredTasks,
 } from "@mesolite/agent";
 import { errorMessage } from "@mesolite/base/error-message";
-import { type Containerizer, MemoryMeter, NestedContainers, VolumeMeter, withPauses } from "@mesolite/containers";
+import { type Containerizer, NestedContainers, VolumeMeter, withPauses } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
 import { clusterUrl, type LibprocessNode } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
@@ -56,9 +56,7 @@ import { removeSandbox } from "./work-dir/remove-sandbox.ts";
 import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
 import { withIdentityCopy } from "./work-dir/identity-copy.ts";
 import { repairCheckpoint, volumeDirectories } from "./work-dir/repair-checkpoint.ts";
-import { DiskGuard } from "./disk-guard/disk-guard.ts";
-import { evictableContainers } from "./eviction/evictable-containers.ts";
-import { MemoryGuard } from "./memory-guard/memory-guard.ts";
+import { Guards } from "./guards.ts";
 import { ExtraDisks } from "./volumes/extra-disks.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
@@ -72,8 +70,6 @@ const frameworkMessageNames: ReadonlySet<string> = new Set<(typeof agentInboundN
 ]);
 /** systemd cuts a shutdown short after 30 minutes, and the other daemons and the file systems need some of that time. */
 const maxShutdownMs = 25 * 60_000;
-/** How often the free disk space and memory are read. */
-const guardIntervalMs = 200;
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
@@ -104,7 +100,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const env = nodeEnv();
   const warn = (message: string): void => log.warn(message);
   const { workDir } = config;
-  const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0, minFreeMemoryBytes = 0 } = options;
+  const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0 } = options;
   if (repairsCheckpoint) await repair(options);
   const store = await server.openStore(`${workDir}/meta`, "work_dir");
   const checkpoint = repairsCheckpoint ? withIdentityCopy(store, workDir, warn) : store;
@@ -128,32 +124,17 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   });
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
-  const evictable = minFreeBytes > 0 || minFreeMemoryBytes > 0 ? evictableContainers(backends, warn) : undefined;
-  const guards = [workDir, disks.volumeDisk?.mountPoint].flatMap((path) =>
-    evictable && minFreeBytes > 0 && path !== undefined
-      ? new DiskGuard({ workDir: path, minFreeBytes, containers: evictable, warn })
-      : [],
-  );
-  const memoryGuard =
-    evictable && minFreeMemoryBytes > 0
-      ? new MemoryGuard({
-          minFreeBytes: minFreeMemoryBytes,
-          containers: evictable,
-          meter: new MemoryMeter(options.isolation.hierarchy),
-          onShortage: (isShort) => feed({ kind: "memoryShortage", isShort }),
-          warn,
-        })
-      : undefined;
-  let guardTimer: NodeJS.Timeout | undefined;
-  server.onStop(() => clearInterval(guardTimer));
-  const checkGuards = (): void => {
-    disk.reportChange();
-    for (const guard of [...guards, memoryGuard]) void guard?.check();
-  };
   const core = new Agent();
+  const guards = new Guards(backends, {
+    options,
+    volumeDisk: disks.volumeDisk?.mountPoint,
+    state: () => core.state,
+    feed: (event) => feed(event),
+  });
+  server.onStop(() => guards.stop());
   const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state), disks);
   const containerizer = volumeGuard.watch(
-    withPauses(secrets.containers(evictable ?? backends), `${options.runtimeDir}/paused`, warn),
+    withPauses(secrets.containers(guards.containers), `${options.runtimeDir}/paused`, warn),
   );
   const transfers = new Transfers({
     guard: volumeGuard,
@@ -170,7 +151,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     recover: async (specs) => {
       const found = await nested.recover(specs, config.recover === "reconnect");
       // An earlier baseline would count all data of the recovered containers as growth.
-      if (evictable) guardTimer = setInterval(checkGuards, guardIntervalMs).unref();
+      guards.start(() => disk.reportChange());
       return found;
     },
   };
@@ -188,11 +169,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     reportedRange = range;
     return runner.dispatch(event);
   };
-  const disk = new DiskReporter(
-    config.workDir,
-    () => store.space.shortage() ?? guards.map((guard) => guard.shortage()).find(Boolean),
-    feed,
-  );
+  const disk = new DiskReporter(config.workDir, () => store.space.shortage() ?? guards.diskShortage(), feed);
   /**
    * Whether the core is blocked by a full disk. This happens when the last state change cannot be persisted, even after the store
    * has used its reserved disk space.
@@ -313,7 +290,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
       ),
       arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps, { disks }) }),
       removePath: ({ path }) =>
-        evictable?.hasRecentLogs(path)
+        guards.hasRecentLogs(path)
           ? feed({ kind: "pathRemoved", path, error: "it has the logs of a task that filled the disk" })
           : void removeSandbox(path).then((error) =>
               feed({ kind: "pathRemoved", path, ...(error === undefined ? {} : { error }) }),

@@ -152,6 +152,9 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
     case "memoryShortage":
       turn.state.isShortOfMemory = event.isShort;
       return reportCondition(turn);
+    case "storageMeasured":
+      turn.state.storedMiB = event.storedMiB;
+      return reportCondition(turn);
     case "volumesArranged":
       return onVolumesArranged(turn, event.done, event.problems);
     case "pathRemoved":
@@ -221,7 +224,7 @@ function withExecutor(turn: Turn, ids: ExecutorIds, act: (executor: ExecutorReco
  * master or from the framework's own scheduler driver.
  */
 function onMessage(turn: Turn, from: string, message: AgentInbound): void {
-  if (message.name === "mesos.internal.PingSlaveMessage") return onPing(turn, from, message.body.connected);
+  if (message.name === "mesos.internal.PingSlaveMessage") return onPing(turn, from, message.body);
   if (isDriverMessage(message)) return onDriverMessage(turn, from, message);
   const { state } = turn;
   const listening = state.phase === "running" || state.phase === "registering";

@@ -22,3 +22,4 @@ export * from "./store/identity-records.ts";
 export { agentInfoKey } from "./store/store-keys.ts";
 export { hasExecutorAt } from "./state/executor-table.ts";
 export { machineShutdownLimitMs } from "./lifecycle/machine-shutdown.ts";
+export { roleOfContainer } from "./state/owner-scope.ts";

@@ -769,6 +769,7 @@ const failureKindSchema = enumOf(
     "machineOutOfMemory",
     "diskLimit",
     "volumeLimit",
+    "teamDiskLimit",
     "commandNotFound",
     "commandNotExecutable",
     "fetchFailed",

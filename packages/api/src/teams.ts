@@ -33,6 +33,9 @@ export const teamSchema = object(
     name: string("The name of the team, of its top-level group and of its role."),
     guarantee: amounts("The resources that are kept available for the team."),
     limit: amounts("The most that the team may use."),
+    enforcesDiskLimit: boolean(
+      "Whether tasks that add data are stopped once the team stores more than its disk limit. Changing that limit turns this on.",
+    ).optional(),
     weight: number("The team's share of contended resources, relative to other roles."),
     preemptible: boolean("Whether the master may stop the team's tasks to give other roles their share."),
     runAs: array(string(), "The Unix users of the team's tasks, the default first. If empty, only `subgroups` have a policy."),
@@ -51,6 +54,7 @@ export const teamChangeSchema = object(
   {
     guarantee: fields.guarantee.optional(),
     limit: fields.limit.optional(),
+    enforcesDiskLimit: fields.enforcesDiskLimit,
     weight: fields.weight.optional(),
     preemptible: fields.preemptible.optional(),
     runAs: fields.runAs.describe("The Unix users of the team's tasks, the default first.").optional(),
@@ -68,7 +72,12 @@ export type TeamRequest = Infer<typeof teamRequestSchema>;
 
 const teamStatusSchema = teamSchema.extend({
   members: array(string(), "The deployers and framework accounts of the team."),
-  used: amounts("The allocated and reserved resources of the role and its sub-roles. Absent if no master leads.").optional(),
+  used: amounts(
+    "The allocated and reserved resources of the role and its sub-roles. `disk` is at least `storedMiB`. Absent if no master leads.",
+  ).optional(),
+  storedMiB: number(
+    "What the team's volumes and running tasks store. It is measured only if the team has a disk limit.",
+  ).optional(),
   warnings: array(string(), "The settings that do not have their full effect, and why."),
 });
 export type TeamStatus = Infer<typeof teamStatusSchema>;

@@ -513,3 +513,8 @@ export type ImageReport =
 
 /** Starts the message of a task that was killed because of the machine's memory, and not because of its own limit. */
 export const machineOutOfMemory = "The machine ran out of memory";
+
+/** Starts the message of a task that was stopped, or not started, because its team stores more than its disk limit. */
+export const storageLimitExceeded = "Team disk limit exceeded";
+/** A team is warned when it stores this share of its disk limit. */
+export const storageWarningShare = 0.85;

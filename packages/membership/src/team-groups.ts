@@ -99,7 +99,15 @@ export function unixUsersBelow(teams: readonly TeamRecord[], groups: readonly st
 }
 
 /** The first matching policy applies, so subgroups come before their parents. */
-export function appPoliciesOf({ name, runAs, subgroups, limit, preemptible, policy }: TeamRecord): readonly AppPolicy[] {
+export function appPoliciesOf({
+  name,
+  runAs,
+  subgroups,
+  limit,
+  enforcesDiskLimit,
+  preemptible,
+  policy,
+}: TeamRecord): readonly AppPolicy[] {
   const groups = Object.entries(subgroups).sort(([a], [b]) => (a < b ? 1 : -1));
   if (runAs.length > 0) groups.push([`/${name}`, runAs]);
   // The daemons reject a file with a member that they do not know, which a later release may have stored.
@@ -109,6 +117,7 @@ export function appPoliciesOf({ name, runAs, subgroups, limit, preemptible, poli
     team: name,
     role: name,
     ...(Object.keys(limit).length > 0 && { task_limits: limit }),
+    ...(enforcesDiskLimit && { enforces_disk_limit: true }),
     ...(preemptible && { preemptible }),
     ...Object.fromEntries(known),
   };

@@ -131,3 +131,15 @@ test("a team can be removed only without members", () => {
   expect(() => valueOf(removeTeam(released, "shop"))).toThrow("ann, bob");
   expect(policyOf(valueOf(removeTeam(valueOf(removeUser(released, "cy")), "lab")), "/lab/x/a")).toBeUndefined();
 });
+
+test("a disk limit from an earlier release is enforced only after it is set again", () => {
+  const added = valueOf(addTeam(released, { name: "data", limit: { disk: 200 } }));
+  const old = { ...added, teams: added.teams.map((team) => ({ ...team, enforcesDiskLimit: undefined })) };
+  const isEnforced = (change) => policyOf(valueOf(changeTeam(old, "data", change)), "/data/a").enforces_disk_limit;
+  expect(policyOf(added, "/data/a").enforces_disk_limit).toBe(true);
+  expect([{ limit: { disk: 200, cpus: 1 } }, { limit: { disk: 300 } }, { enforcesDiskLimit: true }].map(isEnforced)).toEqual([
+    undefined,
+    true,
+    true,
+  ]);
+});

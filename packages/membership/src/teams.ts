@@ -97,6 +97,8 @@ function changed(team: TeamRecord, change: TeamChange, { users }: ClusterState):
     ...team,
     guarantee,
     limit,
+    ...(limit["disk"] !== team.limit["disk"] && { enforcesDiskLimit: true }),
+    ...(change.enforcesDiskLimit !== undefined && { enforcesDiskLimit: change.enforcesDiskLimit }),
     weight,
     preemptible,
     runAs: [...new Set(change.runAs ?? team.runAs)],

@@ -11,20 +11,24 @@ const pathsPerCall = 200;
 /** Enough for millions of files. The directories that remain count as not measured. */
 const timeoutMs = 60_000;
 
-/** Measures what the containers store on the file system of `workDir`. Host paths are left out, because others write there too. */
+/**
+ * Measures what the containers store. Host paths are left out, because others write there too.
+ * @param workDir restricts the measurement to this directory's file system
+ */
 export async function measureStores(
   containers: readonly GuardedContainer[],
   unit: DiskUnit,
-  workDir: string,
+  workDir: string | undefined,
   containerizer: Pick<Containerizer, "storage">,
 ): Promise<ReadonlyMap<string, MeasuredStore>> {
-  const { dev } = await stat(workDir);
-  const isOnDisk = async (path: string): Promise<boolean> => (await stat(path).catch(() => undefined))?.dev === dev;
+  const dev = workDir === undefined ? undefined : (await stat(workDir)).dev;
+  const isOnDisk = async (path: string): Promise<boolean> =>
+    dev === undefined || (await stat(path).catch(() => undefined))?.dev === dev;
   const stores = new Map<string, MeasuredStore>();
   const paths = new Map<string, Omit<MeasuredStore, "used">>();
   for (const { containerId: ownId, rootId: containerId, sandboxDir, volumePaths } of containers) {
     // The sandbox of a nested container is inside its parent's.
-    const isElsewhere = ((await stat(sandboxDir).catch(() => undefined))?.dev ?? dev) !== dev;
+    const isElsewhere = dev !== undefined && ((await stat(sandboxDir).catch(() => undefined))?.dev ?? dev) !== dev;
     if (ownId === containerId && !isElsewhere) paths.set(sandboxDir, { containerId, mayBeOld: false });
     const engine = await containerizer.storage?.(ownId).catch(() => undefined);
     const layerBytes = engine && unit === "bytes" && (await isOnDisk(engine.dir)) ? engine.layerBytes : undefined;
@@ -32,12 +36,16 @@ export async function measureStores(
     for (const path of [...volumePaths, ...(engine ? [engine.dir, ...engine.volumePaths] : [])])
       if (await isOnDisk(path)) paths.set(path, { containerId, mayBeOld: true });
   }
-  for (const all = [...paths]; all.length > 0;) {
-    const batch = new Map(all.splice(0, pathsPerCall));
-    const sizes = await du([...batch.keys()], unit);
-    for (const [path, store] of batch) stores.set(path, { ...store, used: sizes.get(path) });
-  }
+  const sizes = await measurePaths([...paths.keys()], unit);
+  for (const [path, store] of paths) stores.set(path, { ...store, used: sizes.get(path) });
   return stores;
+}
+
+export async function measurePaths(paths: readonly string[], unit: DiskUnit): Promise<ReadonlyMap<string, number>> {
+  const sizes = new Map<string, number>();
+  for (let start = 0; start < paths.length; start += pathsPerCall)
+    for (const [path, size] of await du(paths.slice(start, start + pathsPerCall), unit)) sizes.set(path, size);
+  return sizes;
 }
 
 /** Unlike the disk isolator's `du`, this one runs at normal priority, because it races against the writer. */

@@ -50,11 +50,11 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
   const listeners = new Set<(exited: ContainerExited) => void>();
 
   function track(spec: ContainerSpec, pid: number | undefined): void {
-    const { containerId, parent, sandboxDir, taskId, volumes, memMiB, memLimitMiB } = spec;
+    const { containerId, parent, sandboxDir, taskId, memMiB, memLimitMiB } = spec;
     const hasOwnOomScore =
       spec.docker?.parameters.some(({ key, value }) => key === "oom-score-adj" && Number(value) < 0) ?? false;
     const rootId = parent === undefined ? containerId : (running.get(parent)?.rootId ?? parent);
-    const volumePaths = volumes.flatMap(({ hostPath, isPersistent, readOnly }) => (isPersistent && !readOnly && hostPath) || []);
+    const volumePaths = writableVolumesOf(spec);
     running.set(containerId, { containerId, rootId, pid, sandboxDir, taskId, volumePaths, memMiB, memLimitMiB, hasOwnOomScore });
   }
 
@@ -133,4 +133,8 @@ export function evictableContainers(inner: Containerizer, warn: (message: string
       return () => listeners.delete(listener);
     },
   };
+}
+
+export function writableVolumesOf({ volumes }: ContainerSpec): readonly string[] {
+  return volumes.flatMap(({ hostPath, isPersistent, readOnly }) => (isPersistent && !readOnly && hostPath) || []);
 }

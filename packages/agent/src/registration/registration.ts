@@ -315,11 +315,13 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
 }
 
 /** Handles a ping and replies to its sender, which is the libprocess process in the master that monitors this agent. */
-export function onPing(turn: Turn, from: string, connected: boolean): void {
+export function onPing(turn: Turn, from: string, { connected, stored_elsewhere }: internal.PingSlaveMessage): void {
   const { state } = turn;
   if (state.phase !== "running" && state.phase !== "registering") return;
   if (!isAtMaster(state, from))
     return log(turn, "warn", `Ignoring a ping from ${from}: that is not the leading master's address`);
+  // A new master knows nothing yet, and must not lift a limit.
+  if (stored_elsewhere?.length) state.storedElsewhere = stored_elsewhere;
   sendPong(turn, from);
   if (state.phase !== "running") return;
   if (connected) return armPingTimeout(turn);
@@ -327,13 +329,15 @@ export function onPing(turn: Turn, from: string, connected: boolean): void {
   beginRegistration(turn);
 }
 
-/** A pong also reports whether the disk is full, whether memory is short, and whether the machine is shutting down. */
+/** A pong also reports the condition of the machine. */
 export function sendPong(turn: Turn, to: string): void {
-  const { diskShortage, isShortOfMemory, machineShutdown } = turn.state;
+  const { diskShortage, isShortOfMemory, machineShutdown, storedMiB = {} } = turn.state;
+  const stored = Object.entries(storedMiB).map(([role, mib]) => ({ role, mib }));
   const body = {
     ...(diskShortage !== undefined && { disk_full: true }),
     ...(isShortOfMemory && { low_memory: true }),
     ...(machineShutdown && { shutting_down: true }),
+    ...(stored.length > 0 && { stored }),
   };
   send(turn, to, { name: "mesos.internal.PongSlaveMessage", body });
 }

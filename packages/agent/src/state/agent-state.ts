@@ -97,6 +97,9 @@ export interface AgentState {
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
   isShortOfMemory?: boolean;
+  /** What the roles with a disk limit store on this machine, and according to the master on all others. */
+  storedMiB?: Readonly<Record<string, number>>;
+  storedElsewhere?: readonly { readonly role: string; readonly mib: number }[] | undefined;
   readonly oversubscription: OversubscriptionState;
   readonly startedAtMs: number;
   recoveredAtMs: number | undefined;

@@ -185,6 +185,8 @@ export type AgentEvent =
   | { readonly kind: "diskUsage"; readonly fraction: number; readonly shortage?: string | undefined }
   /** The machine has become short of available memory, or has enough again. */
   | { readonly kind: "memoryShortage"; readonly isShort: boolean }
+  /** What the roles with a disk limit store on this machine. */
+  | { readonly kind: "storageMeasured"; readonly storedMiB: Readonly<Record<string, number>> }
   /** The result of `removePath`. If `error` is set, the failure is counted and the removal is retried later. */
   | { readonly kind: "pathRemoved"; readonly path: string; readonly error?: string }
   /** The contents of `<work_dir>/slaves`. Sent once after startup. */

@@ -1,5 +1,6 @@
 import { type TaskScope, taskScope } from "@mesolite/http-api";
 import type { FrameworkInfo } from "@mesolite/wire";
+import type { AgentState } from "./agent-state.ts";
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { TaskRecord, TaskRun } from "./task-run.ts";
 
@@ -8,4 +9,9 @@ export function ownerScope(framework: FrameworkInfo | undefined, owner: TaskReco
   const { info } = "task" in owner ? owner.task : owner;
   const id = "task_id" in info ? info.task_id : info.executor_id;
   return taskScope(framework, id.value, info.resources?.[0]?.allocation_info?.role);
+}
+
+export function roleOfContainer({ containers }: AgentState, containerId: string): string | undefined {
+  const owner = containers.get(containerId);
+  return owner && ("task" in owner ? owner.task : owner).info.resources?.[0]?.allocation_info?.role;
 }

@@ -37,7 +37,7 @@ export function addTeamOptions(command: Command): Command {
 /** @param current has the resources and networks that the options do not name */
 export function teamChangeOf(
   command: Command,
-  current?: Pick<Team, "guarantee" | "limit"> & Partial<Pick<Team, "policy">>,
+  current?: Pick<Team, "guarantee" | "limit"> & Partial<Pick<Team, "policy" | "enforcesDiskLimit">>,
 ): TeamChange {
   const { guarantee, limit, weight, preemptible, runAs } = command.opts<TeamOptions>();
   const policy = policyOptions.flatMap(({ member, name }) => {
@@ -48,9 +48,14 @@ export function teamChangeOf(
       ? []
       : [[member, word === "default" ? null : word === "none" || word === "" ? [] : value] as const];
   });
+  const newLimit = limit && edited(current?.limit, limit);
+  const diskLimit = limit && edited({}, limit)["disk"];
+  const isDiskLimitRepeated = diskLimit !== undefined && diskLimit === current?.limit["disk"];
   return {
     guarantee: guarantee && edited(current?.guarantee, guarantee),
-    limit: limit && edited(current?.limit, limit),
+    limit: newLimit,
+    // A server of an earlier release rejects the field, and a changed limit is enforced without it.
+    enforcesDiskLimit: (isDiskLimitRepeated && !current?.enforcesDiskLimit) || undefined,
     weight,
     preemptible,
     runAs,

@@ -26,6 +26,7 @@ export function teamDetails(team: TeamStatus): string {
     Role: name,
     Members: team.members.join(", ") || "-",
     Used: amountsText(team.used),
+    ...(team.storedMiB !== undefined && { Stored: amountsText({ disk: team.storedMiB }) }),
     Guarantee: amountsText(team.guarantee),
     Limit: amountsText(team.limit),
     Weight: String(team.weight),

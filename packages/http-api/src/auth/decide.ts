@@ -39,6 +39,8 @@ export interface AppPolicy {
   readonly container_root?: boolean;
   /** The highest resource limits of one task, by resource name. Higher limits are lowered at launch. */
   readonly task_limits?: Readonly<Record<string, number>>;
+  /** Whether agents stop the writers of `role` once it stores more than `task_limits.disk`. */
+  readonly enforces_disk_limit?: boolean;
   readonly users?: readonly string[];
   readonly host_paths?: readonly string[];
   readonly read_only_host_paths?: readonly string[];

@@ -43,7 +43,14 @@ const lists: Readonly<Record<string, Check>> = {
   listen_ports: portProblem,
   virtual_ips: nameProblem,
 };
-const switches: readonly string[] = ["privileged", "custom_executors", "container_root", "preemptible", "unrestricted"];
+const switches: readonly string[] = [
+  "privileged",
+  "custom_executors",
+  "container_root",
+  "preemptible",
+  "unrestricted",
+  "enforces_disk_limit",
+];
 const texts: readonly string[] = ["name", "team", "role", "default_user"];
 
 /** Parses the `app_policies` field of an ACL file. */

@@ -26,6 +26,7 @@ import { tallyAfter } from "../runspec/root-tally.ts";
 import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
 import { claimsOf, listenerKey } from "../runspec/service/claims.ts";
 import { ReservedPorts } from "../runspec/service/reserved-ports.ts";
+import { teamRoleOf } from "../runspec/team-role.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
@@ -274,7 +275,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   const { deployment, after, encoded, parts, removal } = prepared;
   const { plan } = deployment;
   const conflicting = conflictsOf(turn.state, plan.change);
-  const refusal = checkLimits(turn, conflicting, options.force);
+  const refusal = checkLimits(turn, plan, conflicting, options.force);
   if (refusal) return err(refusal);
   const destroyed = removal ? destroyedBy(turn.state, removal, plan.change) : [];
   const switched = prepared.interrupted.find((copy) => hasSwitched(turn.state, copy));
@@ -301,11 +302,21 @@ export function conflictsOf({ deployments }: MarathonState, { apps }: RootChange
   return deployments.ofApps(Object.keys(apps));
 }
 
-function checkLimits(turn: Turn, conflicting: readonly Deployment[], force: boolean): Refusal | undefined {
+/** A team may run this share of the limit even if other teams have used it up. */
+const guaranteedShare = 0.1;
+
+function checkLimits(turn: Turn, plan: DeploymentPlan, conflicting: readonly Deployment[], force: boolean): Refusal | undefined {
   const { deployments } = turn.state;
   const limit = maxRunningDeployments(turn.state);
   if (conflicting.length > 0 && !force) return { kind: "locked", deployments: conflicting.map(({ plan: { id } }) => id) };
-  const isFull = deployments.size - conflicting.length >= limit;
+  const teamOf = (one: DeploymentPlan): string | undefined => teamRoleOf(turn.state.config, affectedApps(one)[0] ?? "/");
+  const hasUsedShare = (team: string | undefined): boolean => {
+    let left = limit * guaranteedShare;
+    for (const other of deployments.values())
+      if (!conflicting.includes(other) && teamOf(other.plan) === team && --left <= 0) break;
+    return left <= 0;
+  };
+  const isFull = deployments.size - conflicting.length >= limit && hasUsedShare(teamOf(plan));
   if (isFull) turn.state.counters["deployments.dismissed"]++;
   return isFull ? { kind: "tooManyDeployments", limit } : undefined;
 }

@@ -496,6 +496,8 @@ const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
     "raise mem (mem_reservation in Compose) to what the tasks need, or look for a leak. A task above its reservation is killed first when its machine runs out of memory",
   memoryLimit: "raise mem: the tasks exceed their memory limit",
   diskLimit: "raise disk: the tasks exceed their disk limit",
+  teamDiskLimit:
+    'delete data or unused volumes of the team ("mesolite volumes" shows their sizes), or ask an administrator for a higher disk limit',
   volumeLimit: "enlarge the volume: its data exceeds its size",
   commandNotFound: "fix the command: the program was not found on the agent or in the image",
   commandNotExecutable: "fix the command: the program is not executable",

@@ -3,7 +3,7 @@
  * any version. This is the only module in which `explain` parses message text.
  */
 import type { Cause, TaskFailureKind } from "@mesolite/api";
-import { beforeKillFailed, beforeKillRuns, machineOutOfMemory } from "@mesolite/base";
+import { beforeKillFailed, beforeKillRuns, machineOutOfMemory, storageLimitExceeded } from "@mesolite/base";
 
 const failuresByReason: ReadonlyMap<string | undefined, TaskFailureKind> = new Map([
   ["REASON_CONTAINER_LIMITATION_MEMORY", "memoryLimit"],
@@ -35,6 +35,7 @@ export function classifyTaskFailure({
   // A task that fills its agent's disk is killed with the same reason as one that exceeds its own limit.
   if (message.includes("disk is full")) return "diskFull";
   if (message.startsWith(machineOutOfMemory)) return "machineOutOfMemory";
+  if (message.includes(storageLimitExceeded)) return "teamDiskLimit";
   if (/^Persistent volume .* limit exceeded/.test(message)) return "volumeLimit";
   return failuresByReason.get(reason) ?? failuresByMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "other";
 }

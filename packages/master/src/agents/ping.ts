@@ -6,6 +6,7 @@ import { rescindOffer } from "../offers/recover-offers.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { agentResponded } from "./probe.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
+import { forgetObserver, recordStored, storedElsewhere } from "./stored-data.ts";
 import { syncAgent } from "./sync.ts";
 
 // The master pings each agent from a separate actor, `slave-observer(N)`, because agents reply to the sender of the ping.
@@ -13,6 +14,7 @@ import { syncAgent } from "./sync.ts";
 /** Starts pinging a newly admitted agent. */
 export function startObserving(turn: Turn, agentId: string): void {
   const number = ++turn.state.next.observer;
+  forgetObserver(turn.state, agentId);
   turn.state.observers.set(agentId, { number, waiting: false, missed: 0 });
   ping(turn, agentId, number);
 }
@@ -34,7 +36,7 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
 export function pongReceived(
   turn: Turn,
   from: string,
-  { disk_full = false, low_memory = false, shutting_down = false }: internal.PongSlaveMessage,
+  { disk_full = false, low_memory = false, shutting_down = false, stored }: internal.PongSlaveMessage,
 ): void {
   const agentId = turn.state.agentsByPid.get(from) ?? "";
   const observer = turn.state.observers.get(agentId);
@@ -45,6 +47,7 @@ export function pongReceived(
   cancelRemoval(turn, agentId, "silent");
   recordDiskState(turn, agentId, disk_full);
   recordMemoryState(turn, agentId, low_memory);
+  recordStored(turn.state, observer, stored);
   recordShutdown(turn, agentId, shutting_down);
 }
 
@@ -83,12 +86,12 @@ function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
 export function requestReregistration(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   const observer = turn.state.observers.get(agentId);
-  if (agent && observer) sendPing(turn, agent.pid, observer.number, false);
+  if (agent && observer) sendPing(turn, agent.pid, observer.number, { connected: false });
 }
 
-/** @param connected false makes the agent reregister */
-function sendPing(turn: Turn, to: string, number: number, connected: boolean): void {
-  const message = { name: "mesos.internal.PingSlaveMessage", body: { connected } } as const;
+/** @param body `connected: false` makes the agent reregister */
+function sendPing(turn: Turn, to: string, number: number, body: internal.PingSlaveMessage): void {
+  const message = { name: "mesos.internal.PingSlaveMessage", body } as const;
   turn.effects.push({ kind: "send", to, from: `slave-observer(${number})`, message });
 }
 
@@ -97,6 +100,8 @@ function ping(turn: Turn, agentId: string, number: number): void {
   const observer = turn.state.observers.get(agentId);
   if (!agent || !observer) return;
   observer.waiting = true;
-  if (!observer.hasLeftAddress) sendPing(turn, agent.pid, number, agent.connected);
+  const elsewhere = storedElsewhere(turn.state, observer);
+  if (!observer.hasLeftAddress)
+    sendPing(turn, agent.pid, number, { connected: agent.connected, ...(elsewhere && { stored_elsewhere: elsewhere }) });
   setTimer(turn, turn.state.flags.agentPingTimeoutMs, { kind: "pingDue", agentId, observer: number });
 }

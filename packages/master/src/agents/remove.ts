@@ -15,6 +15,7 @@ import { stepTask } from "../state/task-machine.ts";
 import { stateFor, statusOf, timeInfo } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { clearTimer, count, log, persist, type Turn } from "../turn.ts";
+import { forgetObserver } from "./stored-data.ts";
 
 /**
  * Removes an agent from the cluster: rescinds its offers, marks its tasks unreachable or gone, and notifies frameworks. The
@@ -34,7 +35,7 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   for (const task of tasksOnAgent(state, agent.id)) loseTask(turn, task, loss, message);
   for (const executor of executorsOnAgent(state, agent.id)) removeExecutor(turn, executor);
   loseOperations(turn, agent.id, loss.state);
-  state.observers.delete(agent.id);
+  forgetObserver(state, agent.id);
   state.removals.delete(agent.id);
   const atPid = state.agentsByPid.get(agent.pid) ?? agent.id;
   if (atPid === agent.id) state.agentsByPid.delete(agent.pid);

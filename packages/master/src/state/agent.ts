@@ -112,6 +112,8 @@ export interface AgentObserver {
   missed: number;
   /** The number of probe rounds since the agent last responded. Absent before the first round. */
   silentRounds?: number;
+  /** From the last pong. */
+  stored?: readonly { readonly role: string; readonly mib: number }[] | undefined;
   /** Set while the agent's address is unknown. Its pings count as missed without being sent, because another agent would get them. */
   hasLeftAddress?: true;
 }

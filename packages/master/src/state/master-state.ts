@@ -63,6 +63,8 @@ export interface MasterState {
   readonly perhapsDrained: Set<string>;
   /** The ping state of every agent in `agents`, by agent ID. */
   readonly observers: Map<string, AgentObserver>;
+  /** The measured disk usage of the roles that have a disk limit. */
+  readonly storedMiB: Map<string, number>;
   /** Pid -> agent ID, for connected and disconnected agents. */
   readonly agentsByPid: Map<string, string>;
 
@@ -170,6 +172,7 @@ export function newMasterState(): MasterState {
     goneAgents: new Map(),
     perhapsDrained: new Set(),
     observers: new Map(),
+    storedMiB: new Map(),
     agentsByPid: new Map(),
     frameworks: new Map(),
     completedFrameworks: new Map(),

@@ -32,6 +32,7 @@ function roleJson(usage: RoleUsage, config: quota.QuotaConfig | undefined, viewe
   }
   json += `,"resources":${quantitiesJson(addQuantities(allocated, offered))}`;
   json += `,"allocated":${quantitiesJson(allocated)},"offered":${quantitiesJson(offered)},"reserved":${quantitiesJson(usage.reserved)}`;
+  if (usage.storedMiB !== undefined) json += `,"stored_mib":${usage.storedMiB}`;
   const lacks = updatePermissions.filter((right) => !viewer.may(right, name));
   if (lacks.length > 0) json += `,"lacks":${quoteAll(lacks)}`;
   return `${json},"frameworks":${quoteAll(usage.frameworkIds)}}`;

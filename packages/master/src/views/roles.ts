@@ -15,6 +15,8 @@ export interface RoleUsage {
   readonly reserved: Quantities;
   /** The quota consumption: all reservations plus allocated unreserved resources, excluding revocable ones. */
   readonly consumed: Quantities;
+  /** The measured disk usage, if the role has a disk limit. */
+  readonly storedMiB?: number | undefined;
 }
 
 interface Tally {
@@ -48,7 +50,9 @@ export function roleUsages(state: MasterState, viewer: Viewer): Generator<void, 
     const known = new Set(flags.roles ? ["*", ...flags.roles] : [...tallies.keys(), ...weights.keys(), ...quotaRoles]);
     for (const role of [...known]) for (const ancestor of roleAncestors(role)) known.add(ancestor);
     const visible = [...known].filter((role) => viewer.may("view_roles", role));
-    return visible.sort().map((name) => roleUsage(name, weights.get(name), tallies.get(name)));
+    return visible
+      .sort()
+      .map((name) => ({ ...roleUsage(name, weights.get(name), tallies.get(name)), storedMiB: state.storedMiB.get(name) }));
   })();
 }
 

@@ -21,6 +21,8 @@ import {
   type PendingChanges,
   type ProblemSurvey,
   settingsOf,
+  storageProblem,
+  teamsOf,
   topicOf,
   webUrlOf,
   withDelivery,
@@ -32,6 +34,7 @@ import { sharedStatus } from "../http/status-routes.ts";
 import { adoptedAgent } from "../machine/adopted-agent.ts";
 import { decodeValue } from "../settings/encrypted-values.ts";
 import type { SettingsContext } from "../settings/survey-settings.ts";
+import { readRoles } from "../teams/team-status.ts";
 import { ChannelSenders } from "./channel-senders.ts";
 import { internalAddresses } from "./destination.ts";
 import { sendMessage } from "./send-message.ts";
@@ -156,11 +159,18 @@ export class Notifier {
     const ofCluster = (await this.problems()).map((problem) =>
       topicOf(problem) === "missing" ? { ...problem, apps: this.#appsOfMissing.get(problem.subject ?? "") } : problem,
     );
+    const ofStorage = await this.#storageProblems().catch(() => undefined);
     return {
-      problems: [...ofCluster, ...noticeProblems(list?.notices ?? [])],
+      problems: [...ofCluster, ...noticeProblems(list?.notices ?? []), ...(ofStorage ?? [])],
       unsettled: list?.unsettled,
-      marathonLeadsMs: list?.omitted === 0 ? list.leadsMs : undefined,
+      marathonLeadsMs: list?.omitted === 0 && ofStorage ? list.leadsMs : undefined,
     };
+  }
+
+  async #storageProblems(): Promise<readonly Problem[]> {
+    const teams = teamsOf(this.#context.store.current).filter(({ limit }) => limit["disk"] !== undefined);
+    const roles = teams.length > 0 ? await readRoles(this.#context.master(timeoutMs)) : undefined;
+    return teams.flatMap((team) => storageProblem(team, roles?.get(team.name)?.stored_mib ?? 0) ?? []);
   }
 
   async #advance(survey: ProblemSurvey): Promise<void> {

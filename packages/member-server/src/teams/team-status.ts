@@ -1,7 +1,7 @@
 /** Adds the members, the usage and the warnings to the stored teams. */
 import type { TeamStatus } from "@mesolite/api";
 import type { MarathonClient, MasterClient } from "@mesolite/client";
-import { type ClusterState, isWithinGroup, membersByTeam, teamNameOf, teamsOf } from "@mesolite/membership";
+import { type ClusterState, isWithinGroup, membersByTeam, storageProblem, teamNameOf, teamsOf } from "@mesolite/membership";
 import { defaultShare, type Share, withShare } from "./role-shares.ts";
 
 type Amounts = Share["limit"];
@@ -14,6 +14,7 @@ export interface Role {
   readonly allocated: Amounts;
   readonly reserved: Amounts;
   readonly frameworks: readonly string[];
+  readonly stored_mib?: number;
 }
 
 export async function readRoles({ connection }: MasterClient): Promise<ReadonlyMap<string, Role>> {
@@ -46,6 +47,9 @@ export async function teamStatuses(state: ClusterState, master: MasterClient): P
         warnings.push(
           `The team uses ${name}=${used?.[name]}, above its limit of ${limit}. Its tasks keep running, and new ones wait`,
         );
+    const storedMiB = roles && team.limit["disk"] !== undefined ? (role?.stored_mib ?? 0) : undefined;
+    const storage = storageProblem(team, storedMiB ?? 0);
+    if (storage) warnings.push(`${storage.title}. ${storage.cause}. ${storage.fix}`);
     for (const name of Object.keys(team.guarantee)) {
       const [sum, capacity] = [Number((guaranteed.get(name) ?? 0).toFixed(3)), metrics?.get(`master/${name}_total`) ?? Infinity];
       if (sum > capacity)
@@ -53,7 +57,13 @@ export async function teamStatuses(state: ClusterState, master: MasterClient): P
           `All guarantees add up to ${name}=${sum}, but the cluster has ${capacity}, so nothing is left for roles without a guarantee. Add machines, or lower a guarantee`,
         );
     }
-    return { ...team, members: members.get(team.name) ?? [], used, warnings };
+    return {
+      ...team,
+      members: members.get(team.name) ?? [],
+      used: storedMiB ? { ...used, disk: Math.max(storedMiB, used?.["disk"] ?? 0) } : used,
+      storedMiB,
+      warnings,
+    };
   });
 }
 

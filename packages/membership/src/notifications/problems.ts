@@ -1,6 +1,6 @@
 /** Converts the cluster's warnings and Marathon's notices to problems. Symptoms of one problem share a key. */
-import type { Channel, ClusterStatus, ClusterWarning, Explanation, NoticeList, Problem } from "@mesolite/api";
-import { oneLine, withoutCheckOutput } from "@mesolite/base";
+import type { Channel, ClusterStatus, ClusterWarning, Explanation, NoticeList, Problem, Team } from "@mesolite/api";
+import { formatBytes, oneLine, storageWarningShare, withoutCheckOutput } from "@mesolite/base";
 import type { Notice } from "@mesolite/http-api";
 import { teamNameOf } from "../team-groups.ts";
 
@@ -110,6 +110,25 @@ export function noticeProblems(notices: NoticeList["notices"]): Problem[] {
     };
   });
   return firstOfEachKey(problems);
+}
+
+/** @param storedMiB the measured disk usage of the team */
+export function storageProblem({ name, limit, enforcesDiskLimit }: Team, storedMiB: number): Problem | undefined {
+  const limitMiB = limit["disk"] ?? Infinity;
+  if (storedMiB === 0 || storedMiB < limitMiB * storageWarningShare) return undefined;
+  const [stored, allowed] = [storedMiB, limitMiB].map((mib) => formatBytes(Math.ceil(mib) * 2 ** 20));
+  return {
+    key: `storage:${name}`,
+    kind: "teamStorage",
+    subject: name,
+    team: name,
+    title: `The team ${name} stores ${stored} of its limit of ${allowed}`,
+    cause: enforcesDiskLimit
+      ? "Above the limit, its tasks that add data are stopped"
+      : `The limit only warns, until an administrator runs \`mesolite team set ${name} --limit disk=${allowed}\``,
+    fix: "Delete data or unused volumes, which `mesolite volumes` lists, or ask for a higher limit",
+    page: "/teams",
+  };
 }
 
 export function topicOf({ key }: Pick<Problem, "key">): string {

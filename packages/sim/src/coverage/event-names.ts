@@ -59,6 +59,7 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   linkBroken: true,
   masterDetected: true,
   memoryShortage: true,
+  storageMeasured: true,
   operationRetryDue: true,
   pathRemoved: true,
   volumesArranged: true,

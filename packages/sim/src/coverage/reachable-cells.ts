@@ -78,7 +78,11 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("disconnected|registering", "containerGpusSet", "few seeds run custom executors with GPUs"),
       rule("recovering|disconnected|registering", "machineStopping", "most machines shut down while their agent is registered"),
       rule("disconnected|registering", "machineShutdownDue", "most machines shut down while their agent is registered"),
-      rule("recovering|disconnected|registering", "memoryShortage", "most machines run short while their agent is registered"),
+      rule(
+        "recovering|disconnected|registering",
+        "memoryShortage storageMeasured",
+        "most measurements change while their agent is registered",
+      ),
       rule("recovering", "diskUsage", "the disk becomes full, or has space again, during recovery"),
     ],
   },

@@ -275,6 +275,7 @@ function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   if (draw.chance(0.5)) fillDiskWithReserve(world, draw, draw.pick(world.agents));
   // The shortage never ends, so the liveness checks show that the machine still gets the tasks that fit nowhere else.
   agent.process.deliver({ kind: "memoryShortage", isShort: true });
+  agent.process.deliver({ kind: "storageMeasured", storedMiB: { data: draw.int(1_000) } });
 }
 
 /**

@@ -810,12 +810,62 @@ export const MasterSlaveConnection: MessageCodec<MasterSlaveConnection> = /* @__
   ["total_ping_timeout_seconds", 1, "optional", "double"],
 ]);
 
+/** mesos.internal.StoredData */
+export interface StoredData {
+  readonly role: string;
+  readonly mib: number;
+}
+
+export function writeStoredData(w: Writer, m: StoredData): void {
+  if (m.mib === undefined) throw missing();
+  w.double(17, m.mib);
+  if (m.role === undefined) throw missing();
+  w.string(10, m.role);
+}
+
+const ShapeStoredData = /* @__PURE__ */ shape();
+export function readStoredData(r: Reader, into?: StoredData): StoredData {
+  const m = (into ?? new ShapeStoredData()) as Mutable<StoredData>;
+  while (r.pos < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        m.role = r.string();
+        break;
+      case 17:
+        m.mib = r.double();
+        break;
+      default:
+        r.skip(tag);
+    }
+  }
+  if (m.role === undefined || m.mib === undefined) r.incomplete = true;
+  return m;
+}
+
+export function textStoredData(m: StoredData): string {
+  let text = "";
+  text += '{"role":' + jsonString(m.role);
+  text += ',"mib":' + jsonDouble(m.mib);
+  return `${text}}`;
+}
+
+export const StoredData: MessageCodec<StoredData> = /* @__PURE__ */ messageCodec<StoredData>("mesos.internal.StoredData", writeStoredData, readStoredData, textStoredData, [
+  ["role", 1, "required", "string"],
+  ["mib", 2, "required", "double"],
+]);
+
 /** mesos.internal.PingSlaveMessage */
 export interface PingSlaveMessage {
   readonly connected: boolean;
+  readonly stored_elsewhere?: readonly StoredData[] | undefined;
 }
 
 export function writePingSlaveMessage(w: Writer, m: PingSlaveMessage): void {
+  if (m.stored_elsewhere !== undefined) {
+    const list = m.stored_elsewhere;
+    for (let i = list.length - 1; i >= 0; i--) { const at = w.open(); writeStoredData(w, list[i]!); w.close(8002, at); }
+  }
   if (m.connected === undefined) throw missing();
   w.bool(8, m.connected);
 }
@@ -829,6 +879,12 @@ export function readPingSlaveMessage(r: Reader, into?: PingSlaveMessage): PingSl
       case 8:
         m.connected = r.bool();
         break;
+      case 8002: {
+        const outer = r.open();
+        m.stored_elsewhere = append(m.stored_elsewhere, readStoredData(r));
+        r.close(outer);
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -840,11 +896,15 @@ export function readPingSlaveMessage(r: Reader, into?: PingSlaveMessage): PingSl
 export function textPingSlaveMessage(m: PingSlaveMessage): string {
   let text = "";
   text += '{"connected":' + jsonPlain(m.connected);
+  if (m.stored_elsewhere !== undefined && m.stored_elsewhere.length > 0) {
+    text += ',"stored_elsewhere":' + jsonArray(m.stored_elsewhere, textStoredData);
+  }
   return `${text}}`;
 }
 
 export const PingSlaveMessage: MessageCodec<PingSlaveMessage> = /* @__PURE__ */ messageCodec<PingSlaveMessage>("mesos.internal.PingSlaveMessage", writePingSlaveMessage, readPingSlaveMessage, textPingSlaveMessage, [
   ["connected", 1, "required", "bool"],
+  ["stored_elsewhere", 1000, "repeated", "message", () => StoredData],
 ]);
 
 /** mesos.internal.PongSlaveMessage */
@@ -852,9 +912,14 @@ export interface PongSlaveMessage {
   readonly disk_full?: boolean | undefined;
   readonly shutting_down?: boolean | undefined;
   readonly low_memory?: boolean | undefined;
+  readonly stored?: readonly StoredData[] | undefined;
 }
 
 export function writePongSlaveMessage(w: Writer, m: PongSlaveMessage): void {
+  if (m.stored !== undefined) {
+    const list = m.stored;
+    for (let i = list.length - 1; i >= 0; i--) { const at = w.open(); writeStoredData(w, list[i]!); w.close(8026, at); }
+  }
   if (m.low_memory !== undefined) w.bool(8016, m.low_memory);
   if (m.shutting_down !== undefined) w.bool(8008, m.shutting_down);
   if (m.disk_full !== undefined) w.bool(8000, m.disk_full);
@@ -875,6 +940,12 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
       case 8016:
         m.low_memory = r.bool();
         break;
+      case 8026: {
+        const outer = r.open();
+        m.stored = append(m.stored, readStoredData(r));
+        r.close(outer);
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -897,6 +968,10 @@ export function textPongSlaveMessage(m: PongSlaveMessage): string {
     text += comma + '"low_memory":' + jsonPlain(m.low_memory);
     comma = ",";
   }
+  if (m.stored !== undefined && m.stored.length > 0) {
+    text += comma + '"stored":' + jsonArray(m.stored, textStoredData);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
@@ -904,6 +979,7 @@ export const PongSlaveMessage: MessageCodec<PongSlaveMessage> = /* @__PURE__ */ 
   ["disk_full", 1000, "optional", "bool"],
   ["shutting_down", 1001, "optional", "bool"],
   ["low_memory", 1002, "optional", "bool"],
+  ["stored", 1003, "repeated", "message", () => StoredData],
 ]);
 
 /** mesos.internal.DrainSlaveMessage */

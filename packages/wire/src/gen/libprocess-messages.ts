@@ -1,5 +1,5 @@
 // Generated from proto/ by `npm run generate`: edit the schema, not this file.
-import { Archive, CheckpointResourcesMessage, DrainSlaveMessage, HookExecuted, KillTaskMessage, MasterSlaveConnection, PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessage, ReregisterSlaveMessage, ResourceVersionUUID, RunTaskGroupMessage, RunTaskMessage, ShutdownFrameworkMessage, ShutdownMessage, SlaveRegisteredMessage, SlaveReregisteredMessage, UnregisterSlaveMessage, UpdateFrameworkMessage, UpdateSlaveMessage } from "./internal-agent.ts";
+import { Archive, CheckpointResourcesMessage, DrainSlaveMessage, HookExecuted, KillTaskMessage, MasterSlaveConnection, PingSlaveMessage, PongSlaveMessage, RegisterSlaveMessage, ReregisterSlaveMessage, ResourceVersionUUID, RunTaskGroupMessage, RunTaskMessage, ShutdownFrameworkMessage, ShutdownMessage, SlaveRegisteredMessage, SlaveReregisteredMessage, StoredData, UnregisterSlaveMessage, UpdateFrameworkMessage, UpdateSlaveMessage } from "./internal-agent.ts";
 import { AuthenticateMessage, AuthenticationCompletedMessage, AuthenticationErrorMessage, AuthenticationFailedMessage, AuthenticationMechanismsMessage, AuthenticationStartMessage, AuthenticationStepMessage } from "./internal-authentication.ts";
 import { ExecutorRegisteredMessage, ExecutorReregisteredMessage, ExitedExecutorMessage, ReconnectExecutorMessage, RegisterExecutorMessage, ReregisterExecutorMessage, ShutdownExecutorMessage } from "./internal-executor.ts";
 import { DeactivateFrameworkMessage, ExecutorToFrameworkMessage, FrameworkErrorMessage, FrameworkRegisteredMessage, FrameworkReregisteredMessage, FrameworkToExecutorMessage, InverseOffersMessage, LaunchTasksMessage, LostSlaveMessage, ReconcileTasksMessage, RegisterFrameworkMessage, ReregisterFrameworkMessage, RescindInverseOfferMessage, RescindResourceOfferMessage, ResourceOffersMessage, ResourceRequestMessage, ReviveOffersMessage, SubmitSchedulerRequest, SubmitSchedulerResponse, UnregisterFrameworkMessage } from "./internal-framework.ts";
@@ -16,6 +16,7 @@ export const libprocessMessages = {
   "mesos.internal.UnregisterSlaveMessage": UnregisterSlaveMessage,
   "mesos.internal.UpdateSlaveMessage": UpdateSlaveMessage,
   "mesos.internal.MasterSlaveConnection": MasterSlaveConnection,
+  "mesos.internal.StoredData": StoredData,
   "mesos.internal.PingSlaveMessage": PingSlaveMessage,
   "mesos.internal.PongSlaveMessage": PongSlaveMessage,
   "mesos.internal.DrainSlaveMessage": DrainSlaveMessage,

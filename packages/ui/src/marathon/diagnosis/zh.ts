@@ -353,6 +353,7 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   commandNotFound: "节点或镜像中找不到该程序，请检查命令",
   commandNotExecutable: "该程序不可执行，请检查命令",
   fetchFailed: "文件下载失败，请检查 fetch 中的地址",
+  teamDiskLimit: "请删除团队的数据或不再使用的卷，或请管理员调高磁盘上限",
   volumeLimit: "请扩大卷：数据已超出卷的大小",
   networkUnavailable: "请修复该机器上的集群网络：mesolite cluster status 会显示其状态",
   networkRejected: "请修正 networks 或 Docker 参数，或在具备该网络的节点上运行应用",
