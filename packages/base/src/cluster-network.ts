@@ -129,5 +129,9 @@ export function linkEchoAddress({
   port = 0,
 }: Pick<NetworkMachine, "subnet" | "port">): { readonly address: string; readonly port: number } | undefined {
   const range = parseRange(subnet);
-  return range && { address: gatewayAddress(range), port: (port % 65_535) + 1 };
+  return range && { address: gatewayAddress(range), port: linkEchoPort(port) };
+}
+
+export function linkEchoPort(linkPort: number): number {
+  return (linkPort % 65_535) + 1;
 }

@@ -47,3 +47,4 @@ export * from "./uploaded-files.ts";
 export * from "./image-reference.ts";
 export * from "./check-output.ts";
 export * from "./named-token.ts";
+export * from "./fair-shares.ts";

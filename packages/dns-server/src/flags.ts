@@ -37,6 +37,12 @@ export const dnsFlags = [
   flag("port", "int", String(daemons.dns.ports.port.default), "Port to serve DNS on, over UDP and TCP", port),
   flag("http_ip", "string", "127.0.0.1", "IP address of the HTTP API, which has no authentication"),
   flag("http_port", "int", String(daemons.dns.ports.http_port.default), "Port of the HTTP API, /health and /metrics", port),
+  flag(
+    "private_listings",
+    "bool",
+    "false",
+    "Serve /v1/enumerate and /v1/axfr on a loopback address only to root and to the server's own user",
+  ),
 
   // Records
   flag("domain", "string", "mesos", "Domain of the mesos-dns records"),

@@ -134,7 +134,16 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       if (!http || !admin) return;
       admin.adminPort = await server.listenHttp(
         { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
-        dnsHttp({ settings, updater, checker, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
+        dnsHttp({
+          settings,
+          updater,
+          checker,
+          metrics,
+          port,
+          hasPrivateListings: flags.private_listings,
+          guardOrigin: overrides?.guardOrigin,
+          log,
+        }),
       );
     });
     await updater.start({ port, ...admin });

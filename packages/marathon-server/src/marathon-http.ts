@@ -1,5 +1,6 @@
 import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
+import { FairShares } from "@mesolite/base";
 import {
   type ApiResponse as CoreResponse,
   forbidden,
@@ -145,15 +146,21 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const forwarded = ({ headers }: HttpRequest): string | undefined => (own ?? headers).authorization;
   const usage = new UsageRoutes({ state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded });
   const explainConnection = connectionRoute(parts);
+  const watch: Handler = (request) => watchServices(parts, request, caller(request));
+  const observe = withinShare(maxObservers, caller, watch);
   const handlers: Readonly<Record<ServerOperationId, Handler>> = {
-    streamEvents: withEvents((request, sees) => subscribe(parts, request, sees)),
+    streamEvents: withinShare(
+      maxEventStreams,
+      caller,
+      withEvents((request, sees) => subscribe(parts, request, sees)),
+    ),
     listRecentEvents: withEvents((_, sees) => ({
       status: 200,
       contentType: "application/json",
       body: parts.events.recent.toJson(sees),
     })),
     getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
-    watchServices: (request) => watchServices(parts, request, caller(request)),
+    watchServices: (request) => (request.query.has("kind") ? watch : observe)(request),
     reportWatch: (request) => reportWatch(parts, request, caller(request)),
     inspectImage: (request) => inspectImage(parts, request, caller(request)),
     ...storedImageHandlers(parts, caller),
@@ -193,6 +200,20 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     app.route(method === "GET" ? ["GET", "HEAD"] : method, routerPathOf(path), handlers[id as ServerOperationId]);
   app.route("*", "*", withClassicResponses(read));
   return acceptClassicBase(app.listener);
+}
+
+/** The limits of one principal. An observer watches the services without being a DNS server or a proxy. */
+const [maxEventStreams, maxObservers] = [1_000, 32];
+
+function withinShare(limit: number, caller: (request: HttpRequest) => Caller, openStream: Handler): Handler {
+  const shares = new FairShares(limit);
+  return (request) => {
+    const release = shares.take(caller(request).principal);
+    if (!release) return errorResponse(503, "tooManyRequests", `At most ${limit} of these streams can be open. Close one first`);
+    if (request.response.closed) release();
+    else request.response.once("close", release);
+    return openStream(request);
+  };
 }
 
 /** Converts a path template to the syntax of the HTTP router. */
@@ -243,7 +264,7 @@ async function handleApiRequest(
       ...(checked?.uploadChecks && { uploadChecks: checked.uploadChecks }),
     });
     if (!event.ok) return event.error;
-    const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(event.value));
+    const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(event.value), false, principal);
     return toResponse({ ...reply, headers: { ...result.headers, ...reply.headers } });
   }
   if (result.kind === "dryRun") return toResponse((await completeDryRun(parts, result.work, request.query)).response);

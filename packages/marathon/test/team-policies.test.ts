@@ -380,3 +380,38 @@ describe("the privileges of a container", () => {
     expect(responses.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
   });
 });
+
+describe("a team's share", () => {
+  it("leaves deployment slots to the others", () => {
+    const { c, ann, otto } = teams(policies());
+    Object.assign(c.marathon.state.config, { maxRunningDeployments: 20 });
+    const create = (send, id: string) => send("POST", "/v2/apps", sleepApp(id, 1, { cpus: 100 })).status;
+    const created = (send, group: string) =>
+      Array.from({ length: 25 }, (_, i) => create(send, `${group}/a${i}`)).filter((status) => status === 201);
+    expect([created(ann, "/eng").length, created(otto, "/ops").length]).toEqual([20, 2]);
+    expect(ann("DELETE", "/v2/apps/eng/a0?force=true").status).toBe(200);
+  });
+
+  it("leaves service ports to the others", () => {
+    const { c, ann, otto } = teams(policies());
+    Object.assign(c.marathon.state.config, { localPortMin: 10_000, localPortMax: 10_100 });
+    const withPorts = (id: string, count: number) =>
+      sleepApp(id, 0, { portDefinitions: Array.from({ length: count }, () => ({ port: 0 })) });
+    expect(ann("POST", "/v2/apps", withPorts("/eng/a", 90)).status).toBe(201);
+    expect(JSON.stringify(ann("POST", "/v2/apps", withPorts("/eng/b", 1)).json)).toContain("kept for other teams");
+    expect(otto("POST", "/v2/apps", withPorts("/ops/a", 10)).status).toBe(201);
+  });
+
+  it.each([
+    ["the host port of any task", { expose: [{ listen: 31_500 }] }, "may be the host port of any team's task"],
+    ["another team's listen port", { requirePorts: true, portDefinitions: [{ port: 5432 }] }, "claimed by another team"],
+    ["the link probe's port", { expose: [{ listen: "8445/udp" }] }, "8445 is reserved"],
+  ])("excludes %s, also in a dry run", (_, more, message) => {
+    const { c, ann, otto } = teams(policies());
+    const machines = [{ name: "m1", ip: "10.0.0.1", subnet: machineNetwork.subnet, port: 8444 }];
+    Object.assign(c.marathon.state.config, { network: { ...machineNetwork, machines } });
+    const ports = { portDefinitions: [{ port: 0 }] };
+    expect(otto("POST", "/v2/apps", sleepApp("/ops/db", 1, { ...ports, expose: [{ listen: 5432 }] })).status).toBe(201);
+    expect(JSON.stringify(ann("POST", "/v2/apps?dryRun=true", web({ ...ports, ...more })).json)).toContain(message);
+  });
+});

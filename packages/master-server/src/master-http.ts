@@ -245,9 +245,9 @@ function perform(
       return toResponse(result);
     case "event":
       if (result.event.kind === "operatorCall") parts.audit?.recordAction(request.raw, result.event.call.type ?? "");
-      return dispatchAndWait(parts, request, [result.event]);
+      return dispatchAndWait(parts, request, [result.event], principal);
     case "events":
-      return dispatchAndWait(parts, request, result.events);
+      return dispatchAndWait(parts, request, result.events, principal);
     case "subscribe":
       parts.audit?.recordAction(request.raw, `SUBSCRIBE of framework ${result.subscribe.framework_info.name}`);
       return subscribe(parts, request, result);
@@ -282,6 +282,7 @@ async function dispatchAndWait(
   { term }: MasterHttpParts,
   { response }: HttpRequest,
   events: readonly Extract<ApiResult, { kind: "event" }>["event"][],
+  principal: string | undefined,
 ): Promise<HttpResponse> {
   const leading = term();
   if (!leading) return textResponse(503, "No leader elected");
@@ -293,6 +294,7 @@ async function dispatchAndWait(
     response,
     () => events.every((event) => leading.runner.dispatch(event)),
     waitsForDisk,
+    principal,
   );
 }
 

@@ -69,6 +69,7 @@ type LaterField =
   | "operationEnds"
   | "frameworksByPid"
   | "subscribers"
+  | "storedMiB"
   | "authenticating"
   | "authenticated"
   | "authentications"
@@ -91,7 +92,11 @@ function upgradeState({ state }: Master): void {
   former.operationsByFramework ??= new Map();
   former.acknowledgedOperations ??= new Set();
   former.operationEnds ??= new Map();
-  former.subscribers ??= new Set();
+  former.subscribers =
+    former.subscribers instanceof Map
+      ? former.subscribers
+      : new Map([...(former.subscribers ?? [])].map((id) => [id, undefined]));
+  former.storedMiB ??= new Map();
   former.authenticating ??= new Map();
   former.authenticated ??= new Map();
   former.authentications ??= 0;

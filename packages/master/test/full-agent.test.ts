@@ -30,3 +30,17 @@ test.each(["before", "after"])("an agent is offered again promptly if its offer 
   world.advance(2_000);
   expect([framework.offers.length, isMarked()]).toEqual([3, false]);
 });
+
+test("each agent learns what a role stores on the others", () => {
+  const world = new World();
+  const agents = [world.newAgent().register(), world.newAgent().register()];
+  for (const [i, agent] of agents.entries()) {
+    agent.answersPings = false;
+    for (const mib of [1, 100 * (i + 1)])
+      agent.sendMessage({ name: "mesos.internal.PongSlaveMessage", body: { stored: [{ role: "data", mib }] } });
+  }
+  world.advance(15_000);
+  expect(agents.map(({ pings }) => pings.at(-1).stored_elsewhere)).toEqual([200, 100].map((mib) => [{ role: "data", mib }]));
+  world.advance(120_000);
+  expect(world.master.state.storedMiB).toEqual(new Map());
+});

@@ -55,14 +55,14 @@ const machinePermissions: Permissions = {
 
 /** Every user can see the cluster as a whole. Tasks belong to Marathon's framework, so they are hidden unless it is visible. */
 const clusterOverview: Permissions = {
-  ...onEverything(["view_frameworks", "view_roles", "get_quotas", "get_maintenance_schedules", "get_maintenance_statuses"]),
+  ...onEverything(["view_frameworks", "get_maintenance_schedules", "get_maintenance_statuses"]),
   get_endpoints: ["/metrics/snapshot", "/monitor/statistics", "/containers"],
   view_marathon: ["events", "metrics", "leader"],
 };
 
 const viewerPermissions: Permissions = {
   ...clusterOverview,
-  ...onEverything(["view_apps", "view_tasks", "view_executors", "view_containers"]),
+  ...onEverything(["view_apps", "view_tasks", "view_executors", "view_containers", "view_roles", "get_quotas"]),
   // A task can write its secrets to its logs and files. Without this rule, Marathon would serve those of every visible app.
   access_sandboxes: "NONE",
 };
@@ -78,8 +78,12 @@ function rolesOf(user: User): readonly string[] {
  */
 function frameworkPermissions(user: User): Permissions {
   const roles = rolesOf(user);
-  if (roles.length === 0) return {};
+  // The reservations of a role name its apps.
+  const visible = ["*", ...teamNamesOf(user).flatMap(patternsOf)];
+  const reading = { view_roles: visible, get_quotas: visible };
+  if (roles.length === 0) return reading;
   return {
+    ...reading,
     register_frameworks: roles.flatMap(patternsOf),
     teardown_frameworks: [user.name],
     ...readingTasks(roles.map((role) => `role:${role}`)),
@@ -122,7 +126,7 @@ export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters"
     // One rule for all deployers keeps the file, which every daemon parses after each change, a third smaller.
     [namesWith("deployer"), clusterOverview],
     ...deployers.map((deployer) => [[deployer.name], deployerPermissions(deployer)] as const),
-    [namesWith("framework"), onEverything(["view_frameworks", "view_roles", "get_quotas"])],
+    [namesWith("framework"), onEverything(["view_frameworks"])],
     ...users.filter(({ role }) => role === "framework").map((user) => [[user.name], frameworkPermissions(user)] as const),
   ];
   const rulesOf = (action: AclAction): readonly object[] =>

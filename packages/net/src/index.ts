@@ -68,3 +68,4 @@ export {
 } from "./tokens/cluster-password.ts";
 export { nodeProblem } from "./node-problem.ts";
 export * from "./tokens/browser-session.ts";
+export { isFromOtherUser, otherUserText } from "./http/local-peer.ts";

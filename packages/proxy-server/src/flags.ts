@@ -60,6 +60,12 @@ export const proxyFlags = [
     port,
   ),
   flag(
+    "private_listings",
+    "bool",
+    "false",
+    "On a loopback address, serve only the health checks of the admin port to users other than root and the proxy's own",
+  ),
+  flag(
     "daemon_ports",
     "list",
     undefined,

@@ -136,7 +136,16 @@ export function startProxy(
 
     // The admin port closes last, so that health checks fail while the requests finish.
     const admin = adminListener(
-      { context, frontend, dedicatedPorts, metrics, accessLog, follower: () => follower, log },
+      {
+        context,
+        frontend,
+        dedicatedPorts,
+        metrics,
+        accessLog,
+        follower: () => follower,
+        hasPrivateListings: flags.private_listings,
+        log,
+      },
       flags.admin_ip,
       () => adminPort,
     );

@@ -179,7 +179,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
     if (!isContainerCallResult(result)) return perform(parts, request, files, logging, result);
     const change = containerChanges[result.kind];
     if (change !== undefined) parts.audit?.recordAction(request.raw, `${change} ${containerOf(result)}`);
-    return performContainerCall(containers, request, result);
+    return performContainerCall(containers, request, result, identity.principal);
   };
   app.rows(findRoute, handleRow, notFound);
   return joinSlashes(parts.adopted.withTokens(app.listener, options.executorTokens));

@@ -18,6 +18,7 @@ export async function performContainerCall(
   { nested, isKnown, heartbeatMs }: ContainerCallParts,
   { response }: HttpRequest,
   call: ContainerCallResult,
+  principal: string | undefined,
 ): Promise<HttpResponse | typeof taken> {
   const { containerId } = call.kind === "launchCalled" ? call.spec : call;
   const disconnected = new AbortController();
@@ -29,7 +30,7 @@ export async function performContainerCall(
     }
     case "openSession": {
       if (isKnown(containerId)) return { status: 202 };
-      const opened = await nested.open(containerId, call.place, call.session);
+      const opened = await nested.open(containerId, call.place, call.session, principal);
       if (!opened.ok) return errorResponse(opened.error);
       await sendOutput(response, call.stream, opened.value.output, heartbeatMs, () => opened.value.close());
       return taken;

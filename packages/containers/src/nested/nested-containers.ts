@@ -12,6 +12,7 @@ import {
   type ContainerSpec,
   err,
   errorMessage,
+  isWithinShare,
   ok,
   type RecoveredContainer,
   type Result,
@@ -25,6 +26,8 @@ import { type Termination, NestedFiles, type NestedRecord } from "./nested-files
 import { systemProgram } from "../process/system-program.ts";
 
 interface Entry {
+  /** Who has opened the session. */
+  readonly principal?: string | undefined;
   /** Set for containers, but not for sessions. */
   readonly spec?: ContainerSpec;
   readonly parent: string | undefined;
@@ -47,7 +50,7 @@ export interface AttachedInput extends Pick<Session, "write" | "endInput" | "res
 }
 
 /**
- * The maximum number of concurrent sessions. Each costs the agent three file descriptors, up to 0.5 MiB of buffered output, and a
+ * The maximum number of concurrent sessions of one principal. Each costs the agent three file descriptors, up to 0.5 MiB of buffered output, and a
  * few processes.
  */
 export const maxSessions = 100;
@@ -157,11 +160,17 @@ export class NestedContainers {
    * @param parentId the container in which the session runs
    * @returns the session. The caller must read the output from this object.
    */
-  async open(containerId: string, parentId: string, spec: SessionSpec): Promise<Result<Session, NestingError>> {
+  async open(
+    containerId: string,
+    parentId: string,
+    spec: SessionSpec,
+    principal?: string,
+  ): Promise<Result<Session, NestingError>> {
     if (this.#entries.has(containerId)) return err("exists");
     const open = [...this.#entries.values()].filter((entry) => !entry.spec && !entry.end);
-    if (open.length >= maxSessions) return err("tooMany");
-    const entry: Entry = { parent: parentId, user: spec.user, watchers: new Set() };
+    if (!isWithinShare(open.filter((entry) => entry.principal === principal).length, open.length, maxSessions))
+      return err("tooMany");
+    const entry: Entry = { parent: parentId, user: spec.user, principal, watchers: new Set() };
     this.#entries.set(containerId, entry);
     const opened = await this.#containerizer.openSession(parentId, spec);
     if (!opened.ok) {

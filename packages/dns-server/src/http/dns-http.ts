@@ -4,8 +4,10 @@ import {
   createHttpApp,
   type Handler,
   HttpError,
+  isFromOtherUser,
   jsonResponse,
   originGuard,
+  otherUserText,
   type StreamedBody,
   textResponse,
 } from "@mesolite/net";
@@ -26,6 +28,8 @@ export interface DnsHttpParts {
   readonly metrics: () => DnsMetrics;
   /** The DNS port, which differs from the setting if that is 0. */
   readonly port: number;
+  /** `--private_listings` */
+  readonly hasPrivateListings: boolean;
   readonly guardOrigin: StartOverrides["guardOrigin"] | undefined;
   readonly log: Log;
 }
@@ -34,7 +38,8 @@ export interface DnsHttpParts {
 const maxListings = 4;
 
 /** The HTTP API of mesos-dns, with `/health` and `/metrics`. */
-export function dnsHttp({ settings, updater, checker, metrics, port, guardOrigin, log }: DnsHttpParts): RequestListener {
+export function dnsHttp(parts: DnsHttpParts): RequestListener {
+  const { settings, updater, checker, metrics, port, hasPrivateListings, guardOrigin, log } = parts;
   const { catalog } = updater;
   const app = createHttpApp({
     errorPage: ({ status, message, headers }) => textResponse(status, `${message}\n`, headers),
@@ -57,7 +62,9 @@ export function dnsHttp({ settings, updater, checker, metrics, port, guardOrigin
   let listings = 0;
   const listing =
     (generate: () => StreamedBody): Handler =>
-    ({ response }) => {
+    async ({ raw, response }) => {
+      if (hasPrivateListings && (await isFromOtherUser(raw.socket))) throw new HttpError(403, otherUserText);
+      if (response.closed) throw unavailable();
       if (!catalog.cluster.isLoaded) throw unavailable();
       if (listings >= maxListings) throw new HttpError(503, `${maxListings} listings are already in progress; retry later`);
       listings++;

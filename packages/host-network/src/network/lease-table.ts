@@ -119,6 +119,8 @@ export class LeaseTable {
     }
     if (this.#unused.size + this.#released.size + this.#revoked.size === 0)
       return err({ code: "full", message: `All ${this.#held.size} addresses of the subnet ${this.#subnet.text} are in use` });
+    const refusal = this.#refusalOfShare(request);
+    if (refusal !== undefined) return err({ code: "full", message: refusal });
     const address = [...this.#unused, ...this.#released].find(
       (free) => !this.#unreported.has(free) && !this.#members.networksAt(free) && !isTarget(free),
     );
@@ -133,6 +135,16 @@ export class LeaseTable {
     this.#unreported.set(address, undefined);
     this.#hold({ lease, awaitedSubnets: unconfirmed.filter((subnet) => subnet !== this.#subnet.text) });
     return ok(lease);
+  }
+
+  /** The last tenth of the addresses is kept for the teams that have less than a tenth. Networks in the root group have no team. */
+  #refusalOfShare(request: LeaseRequest): string | undefined {
+    const free = this.#unused.size + this.#released.size + this.#revoked.size;
+    const tenth = Math.floor((free + this.#held.size) / 10);
+    const team = teamOf(request);
+    if (free > tenth || team === undefined || this.leases.filter((lease) => teamOf(lease) === team).length < tenth)
+      return undefined;
+    return `The last ${free} addresses of the subnet ${this.#subnet.text} are kept for teams other than ${team}`;
   }
 
   /** The first step of a release, which removes the rules. */
@@ -174,4 +186,8 @@ export class LeaseTable {
     this.revision++;
     this.#onChange(held.lease.address);
   }
+}
+
+function teamOf({ networks: [id = ""] }: LeaseRequest): string | undefined {
+  return /^\/([^/]+)\//.exec(id)?.[1];
 }

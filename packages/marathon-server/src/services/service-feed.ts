@@ -83,10 +83,6 @@ export class ServiceFeed {
     this.#options = options;
   }
 
-  get observerCount(): number {
-    return this.#watches.size - this.#byWatcherId.size;
-  }
-
   get watcherCount(): number {
     return this.#byWatcherId.size;
   }

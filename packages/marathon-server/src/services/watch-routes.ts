@@ -20,8 +20,6 @@ export interface WatchRouteParts {
 
 /** A cluster has one DNS server for each agent machine. Each watcher costs a heartbeat a second and a stored record. */
 const maxWatchers = 5_000;
-/** Observers send no reports, so Marathon cannot detect that one is gone. They are meant for people and scripts. */
-const maxObservers = 32;
 const maxGroups = 64;
 const hostPattern = /^[\w.:%[\]-]{1,253}$/;
 /** Allows for `maxBusyEndpoints` IDs of ordinary length, and is parsed within a few milliseconds. */
@@ -36,13 +34,8 @@ export function watchServices(parts: WatchRouteParts, request: HttpRequest, call
   if (refusal) return errorResponse(403, "forbidden", refusal.message);
   if (request.method === "HEAD") return { status: 200, contentType: "application/x-ndjson" };
   const { watchers } = state.services;
-  const isFull = watcher
-    ? !watchers.has(watcher.id) && Math.max(watchers.size, services.watcherCount) >= maxWatchers
-    : services.observerCount >= maxObservers;
-  if (isFull) {
-    const limit = watcher ? `${maxWatchers} DNS servers and proxies` : `${maxObservers} clients without \`kind\``;
-    return errorResponse(503, "tooManyRequests", `At most ${limit} can watch the services`);
-  }
+  if (watcher && !watchers.has(watcher.id) && Math.max(watchers.size, services.watcherCount) >= maxWatchers)
+    return errorResponse(503, "tooManyRequests", `At most ${maxWatchers} DNS servers and proxies can watch the services`);
   services.open(request.response, { watcher, principal: caller.principal, remoteAddress: request.remoteAddress });
   return taken;
 }

@@ -1,5 +1,5 @@
 import { appState, appStateEmbeds } from "@mesolite/api";
-import { oneLine } from "@mesolite/base";
+import { inTurns, oneLine } from "@mesolite/base";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
 import { dataOutsideVolumes } from "../explain/data-outside-volumes.ts";
@@ -51,7 +51,10 @@ export function* listNotices(state: MarathonState, nowMs: number, canView: CanVi
     yield workPerApp;
   }
   const all = [...byKind.values()].flat();
-  return { notices: all.slice(0, maxNotices), omitted: Math.max(0, all.length - maxNotices) };
+  if (all.length <= maxNotices) return { notices: all, omitted: 0 };
+  // The ID of a job has dots instead of slashes.
+  const kept = new Set(inTurns(all, ({ id }) => /^\/?([^/.]*)[/.]/.exec(id)?.[1]).slice(0, maxNotices));
+  return { notices: all.filter((notice) => kept.has(notice)), omitted: all.length - maxNotices };
 }
 
 /** Lists the apps for which the lack of a notice does not prove a recovery. A slow launch, for example, interrupts a crash loop. */

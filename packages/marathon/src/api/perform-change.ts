@@ -2,6 +2,7 @@
  * Applies changes one at a time. A long change is split into slices, so that other events can be handled in between. Later
  * changes wait in a queue.
  */
+import { isWithinShare } from "@mesolite/base";
 import { extendDeadline } from "../deployments/deployment-timers.ts";
 import { failedAppOf, prepareFailure } from "../deployments/fail-deployment.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
@@ -18,7 +19,7 @@ import { findObjections, refusalOf } from "../objections/find-objections.ts";
 import { refused } from "./change-responses.ts";
 
 /**
- * The maximum number of requests that may wait behind a long change. Further requests are rejected. The longest change takes only
+ * The maximum number of requests of one principal that may wait behind a long change. Further requests are rejected. The longest change takes only
  * seconds, and legitimate clients do not send this many requests in that time.
  */
 const maxWaiting = 1_000;
@@ -26,13 +27,28 @@ const maxWaiting = 1_000;
 /** Starts or queues a write request. The response is sent once the write has been performed. */
 export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequestEvent): void {
   if (!changes.inProgress && changes.waiting.length === 0) return begin(changes, turn, event);
-  if (changes.waiting.length < maxWaiting) changes.waiting.push(event);
+  const { waiting } = changes;
+  const isOwn = (one: ChangeState["waiting"][number]): boolean => one.kind === "apiRequest" && one.principal === event.principal;
+  const [own, last] = [waiting.filter(isOwn).length, waiting.findLastIndex(isOwn)];
+  if (isWithinShare(own, waiting.length, maxWaiting)) waiting.splice(Math.max(last + 1, placeInTurn(waiting, own)), 0, event);
   else
     reply(
       turn,
       event.requestId,
       errorResponse(503, "tooManyRequests", "Too many changes are queued behind a change in progress; retry later"),
     );
+}
+
+/** The principals take turns, so a request goes before the first one whose principal has more than `ahead` before it. */
+function placeInTurn(waiting: ChangeState["waiting"], ahead: number): number {
+  const counts = new Map<string | undefined, number>();
+  const index = waiting.findIndex((one) => {
+    if (one.kind !== "apiRequest") return false;
+    const round = counts.get(one.principal) ?? 0;
+    counts.set(one.principal, round + 1);
+    return round > ahead;
+  });
+  return index === -1 ? waiting.length : index;
 }
 
 /** Queues the rollback of a failed or overdue deployment. */

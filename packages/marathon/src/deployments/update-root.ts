@@ -157,7 +157,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const deferred = yield* deferIsolation(state, draft, options.isolateLater ?? []);
   const named = newApps(draft).map(({ id }) => id);
   yield* keepAutoscaledCounts(draft);
-  const reserved = new ReservedPorts(state.config.daemonPorts, state.services.watchers);
+  const reserved = new ReservedPorts(state.config, state.services.watchers);
   const ports = yield* assignPorts(state, draft, reserved);
   yield* keepRoles(state, draft);
   yield* setVersions(before, draft);

@@ -2,12 +2,12 @@
  * Records the machines on which an app has host data. A Compose service is always pinned. Any other app is pinned only while one of
  * its machines is held, which is from the start of a drain until its instances have returned.
  */
-import { isSameJson } from "@mesolite/base";
+import { fairSurplus, isSameJson } from "@mesolite/base";
 import { allowsHost, countByMachine, isSameMachine, type Machine, occupiesHost } from "../matching/pinned-hosts.ts";
 import { hasLiveTask, type Instance, isNew, isUnreachable } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
-import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { hasNamedVolumes, topGroupOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
@@ -169,8 +169,8 @@ function keepRemoved(turn: Turn, pin: HostPin): void {
   if (pin.removedAtMs !== undefined) return;
   putPin(turn, pin.appId, { ...pin, removedAtMs: turn.nowMs });
   const removed = [...turn.state.hostPins.values()].filter(({ removedAtMs }) => removedAtMs !== undefined);
-  if (removed.length <= maxRemovedPins) return;
-  putPin(turn, removed.reduce((a, b) => ((b.removedAtMs ?? 0) < (a.removedAtMs ?? 0) ? b : a)).appId, undefined);
+  removed.sort((a, b) => (a.removedAtMs ?? 0) - (b.removedAtMs ?? 0));
+  for (const { appId } of fairSurplus(removed, maxRemovedPins, (one) => topGroupOf(one.appId))) putPin(turn, appId, undefined);
 }
 
 function putPin(turn: Turn, appId: string, pin: HostPin | undefined): void {

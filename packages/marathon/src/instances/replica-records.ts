@@ -1,12 +1,12 @@
 /** Remembers the host names of the replicas of Compose services. Instances and retained volumes have only the replica's number. */
-import { isSameJson, networkLabels } from "@mesolite/base";
+import { fairSurplus, isSameJson, networkLabels } from "@mesolite/base";
 import type { TaskStatus } from "@mesolite/wire";
 import type { ReleaseCopy } from "../model/deployment.ts";
 import { counts, type Instance } from "../model/instance.ts";
 import type { Replica, ReplicaRecord } from "../model/replica.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hostDataOf } from "../runspec/app/host-data.ts";
-import { namedMountsOf } from "../runspec/app/named-mounts.ts";
+import { namedMountsOf, topGroupOf } from "../runspec/app/named-mounts.ts";
 import { hasReplicas, replicaNameOf } from "../runspec/app/replica-names.ts";
 import { parentId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -167,8 +167,8 @@ export function keepRemoved(turn: Turn, record: ReplicaRecord): void {
   const unused = removed.filter(
     ({ appId, data }) => volumes.retained.ofApp(appId).length === 0 && !data.some((name) => volumes.named.has(name)),
   );
-  for (const { appId } of unused.sort((a, b) => (b.removedAtMs ?? 0) - (a.removedAtMs ?? 0)).slice(maxRemoved))
-    putRecord(turn, appId, undefined);
+  unused.sort((a, b) => (a.removedAtMs ?? 0) - (b.removedAtMs ?? 0));
+  for (const { appId } of fairSurplus(unused, maxRemoved, (one) => topGroupOf(one.appId))) putRecord(turn, appId, undefined);
 }
 
 function putRecord(turn: Turn, appId: string, record: ReplicaRecord | undefined): void {

@@ -6,6 +6,7 @@ import { heldByOthers, type Holders, holdersOf, exclusiveVolumeNames } from "./a
 import { enforcedRole } from "./app/read-app.ts";
 import { hasNamedVolumes } from "./app/named-mounts.ts";
 import { isResident } from "./app/resident.ts";
+import { exceedsServicePortShare, validateTeamPorts } from "./service/team-ports.ts";
 import { teamRoleOf } from "./team-role.ts";
 import type { Sliced } from "../slices.ts";
 import type { Root, RootChange } from "./root.ts";
@@ -52,10 +53,16 @@ export function* validateRoot(
     if (previous) own.push(...updateProblems(previous, app));
     if (exclusiveVolumeNames(app).length > 0)
       own.push(...heldByOthers(app, previous, (holders ??= holdersOf(after.apps.values())), isVisible));
-    if (access) own.push(...validateClaims(after, previous, app, access), ...reserved.validate(previous, app));
+    if (access)
+      own.push(
+        ...validateClaims(after, previous, app, access),
+        ...reserved.validate(previous, app),
+        ...validateTeamPorts(config, after, previous, app),
+      );
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }
+  if (access) found.push(...exceedsServicePortShare(config, before, after, changed));
   for (const one of validateTree(after, change, config)) found.push(one);
   return found;
 }

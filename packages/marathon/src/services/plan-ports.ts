@@ -71,7 +71,7 @@ class Planner {
     this.#root = state.root;
     this.#group = group;
     this.#canView = canView;
-    this.#reserved = new ReservedPorts(state.config.daemonPorts, state.services.watchers);
+    this.#reserved = new ReservedPorts(state.config, state.services.watchers);
     this.#proxies = all;
     this.#used = wanted.filter(isFixed).map(({ listen }) => listen);
     this.#httpPort = http.length === 1 ? http[0]!.port : 80;

@@ -1,5 +1,7 @@
 import { type HistoryEntry, historyKindOf } from "@mesolite/api";
+import { fairSurplus } from "@mesolite/base";
 import type { DeploymentPlan } from "../model/deployment.ts";
+import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { storeKeys } from "../store-keys.ts";
 
 /** The fields of an entry that its source provides. */
@@ -112,8 +114,7 @@ export class AppHistories {
   markDeleted(store: Store, appId: string): void {
     this.#resetRestarts(store, appId);
     this.#deleted.add(appId);
-    for (const oldest of this.#deleted) {
-      if (this.#deleted.size <= maxDeletedApps) return;
+    for (const oldest of fairSurplus(this.#deleted, maxDeletedApps, topGroupOf)) {
       for (const entry of this.of(oldest)) this.#evict(store, entry);
       this.#resetRestarts(store, oldest);
       this.#byApp.delete(oldest);

@@ -1,5 +1,7 @@
+import { fairSurplus } from "@mesolite/base";
 import { recordHistory } from "../history/record-history.ts";
 import { minPollIntervalMs, recordDeletion, requestCleanup } from "../instances/volume-records.ts";
+import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { resetDelay } from "../scaling/launch-backoff.ts";
 import { isIrreversible, isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
@@ -48,7 +50,7 @@ export function endOperation(
     if (plan.copies?.some(({ operationId }) => operationId === id))
       setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
   const similar = [...finished.values()].filter(({ isScheduled }) => !isScheduled === !record.isScheduled);
-  for (const old of similar.slice(0, -maxFinished)) {
+  for (const old of fairSurplus(similar, maxFinished, ({ target }) => topGroupOf(target))) {
     finished.delete(old.id);
     turn.persist(storeKeys.volumeOperation(old.id), undefined);
   }

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { pipeline } from "node:stream/promises";
+import { FairShares } from "@mesolite/base";
 import {
   agentAuthorization,
   clusterUrl,
@@ -20,7 +21,7 @@ export interface TaskLocation {
   readonly address: string;
 }
 
-/** The maximum number of open terminals. It equals an agent's session limit. */
+/** The maximum number of open terminals of one user. It equals an agent's session limit. */
 const maxOpen = 100;
 /** The size limit for one request with typed or pasted input. */
 const maxInputBytes = 1_048_576;
@@ -34,23 +35,23 @@ const maxInputBytes = 1_048_576;
 export class Terminals {
   readonly #locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined;
   readonly #open = new Map<string, RemoteSession>();
-  /** The number of open terminals, including those whose agent has not responded yet. */
-  #count = 0;
+  /** The open terminals, including those whose agent has not responded yet. */
+  readonly #shares = new FairShares(maxOpen);
 
   constructor(locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined) {
     this.#locateTask = locateTask;
   }
 
-  async open(request: HttpRequest): Promise<typeof taken> {
+  async open(request: HttpRequest & { readonly principal?: string | undefined }): Promise<typeof taken> {
     const { query } = request;
     const location = this.#locateTask(query.get("framework_id") ?? "", query.get("task_id") ?? "");
     if (!location) throw new HttpError(404, "This task is not running");
-    if (this.#count >= maxOpen) throw new HttpError(503, `The limit of ${maxOpen} open terminals is reached: close one first`);
-    this.#count++;
+    const release = this.#shares.take(request.principal);
+    if (!release) throw new HttpError(503, `The limit of ${maxOpen} open terminals is reached: close one first`);
     try {
       return await this.#serve(location, request);
     } finally {
-      this.#count--;
+      release();
     }
   }
 

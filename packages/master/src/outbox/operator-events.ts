@@ -1,3 +1,4 @@
+import { fairSurplus } from "@mesolite/base";
 import { seesEverything, userOf, Viewer } from "@mesolite/http-api";
 import type { master, TaskState, TaskStatus } from "@mesolite/wire";
 import type { OperatorSubscribed } from "../events.ts";
@@ -87,14 +88,13 @@ const defaultMaxSubscribers = 1_000;
 
 /**
  * Sends a new subscriber the cluster state that it may see, followed by all later changes. As in Mesos, the oldest subscriber is
- * disconnected when the limit is exceeded.
+ * disconnected when the limit is exceeded, but it is one of the principal that has the most.
  */
 export function addSubscriber(turn: Turn, { streamId, principal }: OperatorSubscribed): void {
   const { subscribers, flags } = turn.state;
   const maxSubscribers = flags.maxOperatorEventStreamSubscribers ?? defaultMaxSubscribers;
-  subscribers.add(streamId);
-  for (const oldest of subscribers) {
-    if (subscribers.size <= maxSubscribers) break;
+  subscribers.set(streamId, principal);
+  for (const [oldest] of fairSurplus(subscribers, maxSubscribers, ([, holder]) => holder)) {
     subscribers.delete(oldest);
     turn.effects.push({ kind: "closeStream", streamId: oldest });
     log(

@@ -138,8 +138,8 @@ export interface MasterState {
   /** The hosts whose agents are offered. If absent, all agents are. */
   whitelist?: ReadonlySet<string> | undefined;
 
-  /** The stream IDs of operator API subscribers, oldest first. */
-  readonly subscribers: Set<string>;
+  /** The principals of operator API subscribers by stream ID, oldest first. */
+  readonly subscribers: Map<string, string | undefined>;
 
   /** Role -> its quota; a role without an entry has no guarantee and no limit. */
   readonly quotas: Map<string, quota.QuotaConfig>;
@@ -203,7 +203,7 @@ export function newMasterState(): MasterState {
     throttles: new Map(),
     removals: new Map(),
     nextRemovalAtMs: 0,
-    subscribers: new Set(),
+    subscribers: new Map(),
     quotas: new Map(),
     weights: new Map(),
     sharing: newSharingState(),

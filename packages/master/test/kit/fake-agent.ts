@@ -175,7 +175,7 @@ export class FakeAgent {
   receive(message: AgentBoundMessage, from: string | undefined): void {
     if (message.name === "mesos.internal.PingSlaveMessage") {
       if (from === probeSender) this.probes++;
-      else this.pings.push({ from, connected: message.body.connected });
+      else this.pings.push({ from, ...message.body });
       if (this.answersPings) this.pong(from);
       return;
     }

@@ -257,6 +257,7 @@ function dnsSettings(machine: Machine): Settings {
   return {
     ip: config.ip,
     http_ip: localAddressOf(config.ip),
+    private_listings: true,
     master: `file://${layout.zk}`,
     credential: layout.credential,
     marathon: `file://${layout.marathons}`,
@@ -273,6 +274,7 @@ function proxySettings({ layout, config }: Machine): Settings {
     ip: proxyAddressOf(config.ip),
     hostname: config.ip,
     admin_ip: localAddressOf(config.ip),
+    private_listings: true,
     marathon: `file://${layout.marathons}`,
     marathon_credential: layout.credential,
     work_dir: layout.workDir("proxy"),

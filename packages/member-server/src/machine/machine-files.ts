@@ -46,6 +46,8 @@ const configSchema = object({
 export async function makeMachineDirectories(layout: Layout): Promise<void> {
   makeDirectory(layout.dir);
   makeDirectory(layout.logs);
+  // The logs name the tasks of all teams. The directory's group stays, for a log shipper.
+  await chmod(layout.logs, (await stat(layout.logs)).mode & 0o7770);
   for (const directory of [dirname(layout.machine), dirname(layout.credential)]) {
     await mkdir(directory, { recursive: true, mode: 0o700 });
     await chmod(directory, 0o700);

@@ -2,7 +2,15 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { listenText } from "@mesolite/api";
 import { prometheusType } from "@mesolite/http-api";
-import { type HttpResponse, jsonResponse, originGuard, textResponse, writeResponse } from "@mesolite/net";
+import {
+  type HttpResponse,
+  isFromOtherUser,
+  jsonResponse,
+  originGuard,
+  otherUserText,
+  textResponse,
+  writeResponse,
+} from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import type { ServiceFollower } from "@mesolite/service/discovery";
 import type { DedicatedPorts } from "../ports/dedicated-ports.ts";
@@ -20,6 +28,8 @@ export interface AdminParts {
   readonly accessLog: AccessLog | undefined;
   /** Undefined while the proxy is starting. */
   readonly follower: () => ServiceFollower | undefined;
+  /** `--private_listings` */
+  readonly hasPrivateListings: boolean;
   readonly log: Log;
 }
 
@@ -59,6 +69,8 @@ async function respond(parts: AdminParts, request: IncomingMessage, response: Se
   // HAProxy's health checks use OPTIONS by default.
   if (!["GET", "HEAD", "OPTIONS"].includes(request.method ?? "")) return textResponse(405, "Use GET\n", { Allow: "GET, HEAD" });
   const view = views.get(path);
+  if (parts.hasPrivateListings && view !== health && (await isFromOtherUser(request.socket)))
+    return textResponse(403, `${otherUserText}\n`);
   if (view) return view(parts, new URLSearchParams(query));
   const handlers = new Map(parts.context.extensions.flatMap(({ adminRoutes = {} }) => Object.entries(adminRoutes)));
   const handler = handlers.get(path);

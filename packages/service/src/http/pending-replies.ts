@@ -1,5 +1,6 @@
 import type { ErrorCode } from "@mesolite/api/errors";
 import type { ServerResponse } from "node:http";
+import { FairShares } from "@mesolite/base";
 
 /** A core's response to an HTTP request that it received as an event. */
 export interface CoreReply {
@@ -10,20 +11,21 @@ export interface CoreReply {
 }
 
 /**
- * The maximum number of pending requests. A limit is needed because scheduler calls stay pending while the disk is full, and
+ * The maximum number of pending requests of one principal. A limit is needed because scheduler calls stay pending while the disk is full, and
  * clients keep retrying on new connections.
  */
 const defaultMaxPending = 10_000;
 
 interface Waiting {
   readonly resolve: (reply: CoreReply) => void;
+  readonly release: () => void;
   readonly waitsForDisk: boolean;
 }
 
 /** Tracks the requests that wait for a core's `reply` effect, by request ID. A request is removed when its client disconnects. */
 export class PendingReplies {
   readonly #errorPage: (message: string) => Omit<CoreReply, "status">;
-  readonly #maxPending: number;
+  readonly #shares: FairShares;
   readonly #waiting = new Map<string, Waiting>();
   /** The error message while the disk is full, or undefined while the disk has space. */
   #full: string | undefined;
@@ -31,7 +33,7 @@ export class PendingReplies {
   /** @param errorPage formats an error message as the API's error body */
   constructor(errorPage: (message: string) => Omit<CoreReply, "status"> = asText, maxPending = defaultMaxPending) {
     this.#errorPage = errorPage;
-    this.#maxPending = maxPending;
+    this.#shares = new FairShares(maxPending);
   }
 
   get size(): number {
@@ -50,11 +52,13 @@ export class PendingReplies {
     response: ServerResponse | undefined,
     dispatch: () => boolean,
     waitsForDisk = false,
+    principal?: string,
   ): Promise<CoreReply> {
     return new Promise((resolve) => {
       if (this.#full !== undefined && !waitsForDisk) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
-      if (this.#waiting.size >= this.#maxPending) return resolve(this.#refusal("Overloaded: try again later"));
-      this.#waiting.set(requestId, { resolve, waitsForDisk });
+      const release = this.#shares.take(principal);
+      if (!release) return resolve(this.#refusal("Overloaded: try again later"));
+      this.#waiting.set(requestId, { resolve, release, waitsForDisk });
       const onDisconnect = (): void => this.settle(requestId, this.#refusal("The client disconnected"));
       response?.once("close", onDisconnect);
       if (!dispatch()) this.settle(requestId, this.#refusal("Overloaded: try again later"));
@@ -66,6 +70,7 @@ export class PendingReplies {
   settle(requestId: string, reply: CoreReply): void {
     const waiting = this.#waiting.get(requestId);
     this.#waiting.delete(requestId);
+    waiting?.release();
     waiting?.resolve(reply);
   }
 

@@ -7,6 +7,8 @@ import {
   type ServiceListener,
   type ServiceWatcher,
 } from "@mesolite/api";
+import { linkEchoPort } from "@mesolite/base";
+import type { MarathonConfig } from "../../config.ts";
 import { portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { violation, type Violation } from "../failure.ts";
@@ -21,12 +23,18 @@ export function rangeConflict({ port, lastPort = 0 }: ServiceListener): string |
 
 export class ReservedPorts {
   readonly #daemonPorts: readonly number[];
+  readonly #linkPorts: readonly number[];
   readonly #watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>;
   #proxiesByPort: Map<number, ServiceWatcher[]> | undefined;
 
-  /** @param daemonPorts reserved on every machine. Each proxy also reports the ports of its own machine. */
-  constructor(daemonPorts: readonly number[], watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>) {
-    this.#daemonPorts = daemonPorts;
+  /** `daemonPorts` are reserved on every machine. Each proxy also reports the ports of its own machine. */
+  constructor(
+    { daemonPorts, network }: Pick<MarathonConfig, "daemonPorts" | "network">,
+    watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>,
+  ) {
+    const linkPorts = new Set(network?.machines.flatMap(({ port }) => (port === undefined ? [] : [port, linkEchoPort(port)])));
+    this.#linkPorts = [...linkPorts];
+    this.#daemonPorts = [...new Set([...daemonPorts, ...linkPorts])];
     this.#watchers = watchers;
   }
 
@@ -79,19 +87,14 @@ export class ReservedPorts {
     return found;
   }
 
-  /** Returns the daemons' ports that an app's tasks would open on their agents. Only the DNS server uses UDP. */
+  /** Returns the daemons' ports that an app's tasks would open on their agents. Only DNS and the cluster network use UDP. */
   #hostPortsOf(app: App): readonly number[] {
     if (this.#daemonPorts.length === 0) return [];
-    const published = (app.container?.docker?.parameters ?? []).filter(({ key }) => key === "publish");
-    const ranges = [
-      ...portsOf(app).map(({ hostPort = 0, protocol }) => ({ first: hostPort, last: hostPort, isUdp: protocol === "udp" })),
-      ...published.map(({ value }) => {
-        const [first = 0, last = first] = value.split(":").at(-2)?.split("-").map(Number) ?? [];
-        return { first, last, isUdp: value.endsWith("/udp") };
-      }),
-    ];
+    const ranges = fixedHostPortsOf(app);
     return this.#daemonPorts.filter((port) =>
-      ranges.some(({ first, last, isUdp }) => first <= port && port <= last && (!isUdp || port === 53)),
+      ranges.some(
+        ({ first, last, isUdp }) => first <= port && port <= last && (!isUdp || port === 53 || this.#linkPorts.includes(port)),
+      ),
     );
   }
 
@@ -108,4 +111,17 @@ export class ReservedPorts {
     }
     return this.#proxiesByPort;
   }
+}
+
+export function fixedHostPortsOf(
+  app: App,
+): readonly { readonly first: number; readonly last: number; readonly isUdp: boolean }[] {
+  const published = (app.container?.docker?.parameters ?? []).filter(({ key }) => key === "publish");
+  return [
+    ...portsOf(app).map(({ hostPort = 0, protocol }) => ({ first: hostPort, last: hostPort, isUdp: protocol === "udp" })),
+    ...published.map(({ value }) => {
+      const [first = 0, last = first] = value.split(":").at(-2)?.split("-").map(Number) ?? [];
+      return { first, last, isUdp: value.endsWith("/udp") };
+    }),
+  ].filter(({ first }) => first > 0);
 }
