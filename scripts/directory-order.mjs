@@ -147,6 +147,7 @@ export const directoryOrder = {
     "container-events.ts",
     "pauses.ts",
     "contract/",
+    "cluster-network/",
     "isolators/",
     "scripted/",
     "secrets/",

@@ -8,6 +8,7 @@ const list = (description: string): Schema<readonly string[] | undefined> =>
 export const teamPolicySchema = object(
   {
     container_root: boolean("Any user, including root, inside an unprivileged container.").optional(),
+    private_tmp: boolean("Commands their own /tmp and /dev/shm, and their sandbox as HOME.").optional(),
     privileged: boolean("Privileged containers, which give root access to the machines.").optional(),
     custom_executors: boolean("Custom executors in apps.").optional(),
     host_paths: list("Host paths that tasks may mount."),

@@ -75,6 +75,9 @@ export function isValidAlias(alias: string): boolean {
   return alias.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(alias);
 }
 
+/** Stands for the default network of the top-level group, so that a definition works in any team. */
+export const teamNetworkName = "@team";
+
 const networkIdPattern = /^(\/[a-zA-Z\d_][\w.-]*)+$/;
 
 /**
@@ -82,6 +85,7 @@ const networkIdPattern = /^(\/[a-zA-Z\d_][\w.-]*)+$/;
  * @param group the group of a definition or the role of a framework as a path, which a name without a leading slash belongs to
  */
 export function networkIdOf(name: string, group: string): string | undefined {
+  if (name === teamNetworkName) return networkIdOf("default", group.split("/", 2).join("/"));
   const id = name.startsWith("/") ? name : `${group === "/" ? "" : group}/${name}`;
   return id.length <= 512 && networkIdPattern.test(id) ? id : undefined;
 }
@@ -95,7 +99,7 @@ export function networkIdOf(name: string, group: string): string | undefined {
  * - `GET /leases` returns an array of all leases.
  */
 export interface LeaseRequest {
-  /** The agent's work directory. After a restart, an agent releases those of its own leases that have no container. */
+  /** A directory of the agent. After a restart, an agent releases those of its own leases that have no container. */
   readonly owner: string;
   /** The task ID, or for a pod the executor ID, as in a service's endpoint. */
   readonly endpointId: string;

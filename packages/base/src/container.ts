@@ -53,6 +53,12 @@ export interface RequestedNetwork extends Omit<JoinedNetwork, "id"> {
   readonly hasFixedAddress?: true;
 }
 
+export interface CommandNetwork {
+  readonly networks: readonly RequestedNetwork[];
+  readonly portMappings: readonly DockerPortMapping[];
+  readonly hostname?: string | undefined;
+}
+
 /** A URI to fetch into the sandbox before the command starts (Mesos CommandInfo.URI). */
 export interface FetchUri {
   readonly value: string;
@@ -245,6 +251,8 @@ export interface ContainerResources {
 export interface LinuxSettings {
   /** Set for a team's command. It cannot gain privileges, and sees neither the files nor the processes of other containers. */
   readonly isConfined?: true;
+  /** A confined container gets its own `/tmp` and `/dev/shm`, and its sandbox as `HOME`. */
+  readonly hasPrivateTmp?: true;
   /** Gives the container a private IPC namespace and a `/dev/shm` of this size. Without a size, the kernel's limit applies. */
   readonly ipc?: { readonly shmMiB?: number | undefined };
   /** The effective and bounding capability sets. Names are lowercase and have no `CAP_` prefix. */
@@ -275,6 +283,8 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   /** If set, the command runs on its own terminal, and all output goes to stdout. */
   readonly terminal?: TerminalSize | undefined;
   readonly docker?: DockerSpec;
+  /** Set for a process container that joins networks. Its nested containers share them. */
+  readonly network?: CommandNetwork;
   /** Process containers only. */
   readonly linux?: LinuxSettings;
   /** Host paths that are bind-mounted into the sandbox or root file system of a process container. */

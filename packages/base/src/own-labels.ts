@@ -164,6 +164,9 @@ export const gangLabel = "MESOLITE_GANG";
  */
 export const confinedLabel = "MESOLITE_CONFINED";
 
+/** The name of a task label that a policy with `private_tmp` adds. */
+export const privateTmpLabel = "MESOLITE_PRIVATE_TMP";
+
 /** The name of a task label that sets the user inside the container. An empty value selects the image's own user. */
 export const containerUserLabel = "MESOLITE_CONTAINER_USER";
 

@@ -1,6 +1,6 @@
 /** Gives each network of the top-level key `networks` its ID on the cluster network. */
 import { posix } from "node:path";
-import { networkIdOf } from "@mesolite/base";
+import { networkIdOf, teamNetworkName } from "@mesolite/base";
 import { idSegmentOf, type Project } from "./load-project.ts";
 import { booleanOf, entriesOf, field, ignoredText, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -56,6 +56,7 @@ function scopeOf({ id, network }: Project): string {
 
 function sharedId(name: string, project: Project): string {
   if (name.startsWith("/") && networkIdOf(name, "/") !== undefined) return name;
+  if (name === teamNetworkName) return `/${project.id.split("/")[1]}/default`;
   // Compose calls the default network of a project PROJECT_default.
   const owner = idSegmentOf(/^(.+)_default$/.exec(name)?.[1] ?? "");
   if (owner === posix.basename(project.id)) return `${project.id}/default`;
@@ -68,7 +69,7 @@ function externalId(name: string, node: Node, project: Project): string {
   const id = sharedId(name, project);
   const used = network?.usedByOthers;
   // The caller may not be allowed to see the members of a network that it names by its ID.
-  if (!used || id === name) return id;
+  if (!used || id === name || name === teamNetworkName) return id;
   const scope = scopeOf(project);
   const ofProjects = [...name.slice(0, 255).matchAll(/_/g)].flatMap(({ index }) => {
     const owner = idSegmentOf(name.slice(0, index));

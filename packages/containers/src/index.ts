@@ -55,3 +55,4 @@ export * from "./scripted/index.ts";
 export { isAddressOrRange } from "@mesolite/host-network";
 export { PrivatePortsIsolator } from "./isolators/ports/private-ports-isolator.ts";
 export { type MachineMemory, MemoryMeter } from "./cgroup/machine-memory.ts";
+export { CommandNetworks } from "./isolators/cluster-network/command-networks.ts";

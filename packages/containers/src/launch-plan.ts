@@ -9,6 +9,7 @@ import {
   type DockerPortMapping,
   type Environment,
   err,
+  type JoinedNetwork,
   ok,
   type ResolverSettings,
   type Result,
@@ -27,6 +28,10 @@ export interface LaunchPlan {
    * connects to one of these addresses instead.
    */
   readonly addresses: readonly string[];
+  /** The cluster networks that a process container is on. */
+  readonly joined?: readonly JoinedNetwork[];
+  /** The host name in a process container's new UTS namespace. */
+  readonly hostname?: string;
   /** The name servers of a Docker container. A task's own Docker parameters take precedence. */
   readonly dns?: ResolverSettings;
   /** Applies to a process container, which can otherwise open every device of the host. A Docker container has only `devices`. */
@@ -83,6 +88,7 @@ export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespa
 export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
   const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [], dns = plan.dns } = part;
   const { deviceAccess = plan.deviceAccess, deviceRequest = plan.deviceRequest, portBinding = plan.portBinding } = part;
+  const { joined = plan.joined, hostname = plan.hostname } = part;
   const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);
   const relative = paths.find((path) => !isAbsolute(path));
   if (relative !== undefined) return err(`an isolator requested a mount or device with the relative path "${relative}"`);
@@ -96,6 +102,8 @@ export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<
     namespaces: { ...plan.namespaces, ...namespaces },
     limits: { ...plan.limits, ...limits },
     addresses: [...plan.addresses, ...addresses],
+    ...(joined && { joined }),
+    ...(hostname && { hostname }),
     ...(dns && { dns }),
     ...(deviceAccess && { deviceAccess }),
     ...(deviceRequest && { deviceRequest }),

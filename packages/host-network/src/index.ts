@@ -4,3 +4,4 @@ export { mapPorts, type PortMapping, unmapPorts } from "./ports/mapped-ports.ts"
 export { isAddressOrRange, PortFilter } from "./ports/port-filter.ts";
 export { priorities, tables } from "./rule-set.ts";
 export { runNft, runTool, toolEnv } from "./run-tool.ts";
+export { createNamespace, unmountNamespace } from "./ports/network-namespace.ts";

@@ -11,6 +11,8 @@ const packages = {
   iptables: "iptables",
   conntrack: "conntrack",
   nsenter: "util-linux",
+  unshare: "util-linux",
+  umount: "mount",
 } as const;
 
 /** A daemon's PATH often lacks /sbin. */

@@ -8,7 +8,7 @@ export const defaultUnixUser = "nobody";
 
 /** The policy of groups that are older than teams, and of a framework account without a group. */
 export const strictPolicy: TeamPolicy = {};
-export const newTeamPolicy: TeamPolicy = { container_root: true };
+export const newTeamPolicy: TeamPolicy = { container_root: true, private_tmp: true };
 
 export function teamNameOf(group: string): string {
   return group.split("/")[1] ?? "";

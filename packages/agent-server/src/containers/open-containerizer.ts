@@ -2,32 +2,33 @@ import { execFileSync } from "node:child_process";
 import { err } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import {
+  acquireLink,
   canMountResolver,
   chooseIsolators,
+  CommandNetworks,
   composeContainerizers,
   type Containerizer,
   describeEngineMethod,
   DiskWatch,
-  DockerContainerizer,
   type DockerConfig,
+  DockerContainerizer,
+  EngineError,
   executorsSlice,
   type FetchStatistics,
   isAddressOrRange,
-  measuresDisk,
-  readEngineGpuSupport,
-  releaseLink,
+  type Launching,
   LinkShares,
+  measuresDisk,
   ownerTag,
   parseDockerConfig,
   PrivatePortsIsolator,
   ProcessContainerizer,
+  readEngineGpuSupport,
+  releaseLink,
+  requiredControllers,
   shareLink,
   sharesLink,
-  type Launching,
   startLaunching,
-  acquireLink,
-  requiredControllers,
-  EngineError,
 } from "@mesolite/containers";
 import { type ClusterNetworkFile, clusterNetworkFile, StartError, OptionalParts } from "@mesolite/service";
 import type { AgentOptions } from "../agent-options.ts";
@@ -90,6 +91,8 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   };
   if (chosen && gpus?.canDeny === false)
     log.warn("Commands can open the GPUs of other tasks, because the agent does not have root privileges");
+  const loopbackAddress = !options.flags?.cluster_network && options.ip.startsWith("127.") ? options.ip : undefined;
+  const networks = new CommandNetworks({ workDir: core.workDir, clusterNetwork, loopbackAddress, resolverDir });
   const backends: { mesos?: Containerizer; docker?: DockerContainerizer } = {};
   const optional = new OptionalParts(core.workDir, log);
   let degraded: Containerizer | undefined;
@@ -97,7 +100,7 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
     if (chosen) {
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, gpus, runner: launching.runner };
-      const isolators = chooseIsolators(names, parts).concat(privatePorts ?? []);
+      const isolators = chooseIsolators(names, parts).concat(privatePorts ?? [], networks);
       // To survive an agent restart, a container must be outside the cgroup of the agent's systemd unit. With cgroup v2, the
       // container joins no extra cgroup for this purpose. Its own cgroup is already outside that unit, and a process can be in only
       // one cgroup.
@@ -109,6 +112,7 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
           isolators,
           switchUser,
           outlivingCgroups: outliving,
+          sourceFor: clusterNetwork.sourceFor,
           taskDirectories: canMountResolver() ? taskDirectories(options) : undefined,
         },
         launching,
@@ -145,6 +149,7 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   const composed = degraded ?? composeContainerizers(backends);
   const all = shares ? shareLink(composed, shares) : composed;
   const recover: Containerizer["recover"] = async (specs) => {
+    networks.recoverLeases(specs);
     const recovered = await all.recover(specs);
     await launching.uploads.recover(specs);
     // This includes the containers of a Docker Engine that does not respond yet.
@@ -160,6 +165,7 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   const close = async (): Promise<void> => {
     optional.stop();
     await all.close();
+    await networks.close();
     await privatePorts?.close();
     disk?.close();
     await launching.close();

@@ -15,6 +15,7 @@ import type { CommandInfo, ContainerInfo, Resource, TaskInfo } from "@mesolite/w
 import { parentSandbox } from "../state/sandbox-path.ts";
 import { beforeKillOf } from "./check-probe.ts";
 import { executorOverheadMemMiB } from "./command-executor-info.ts";
+import { commandNetwork } from "./command-network.ts";
 import { withCopyImage } from "./copy-image.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
 import { asDockerContainer } from "./engine-container.ts";
@@ -72,8 +73,10 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const uploads = docker.value ? uploadedVolumes(given, persistent.value, fetchOwnerOf(context)) : ok(none);
   if (!uploads.ok) return uploads;
   // The master has not checked the networks of a container from the agent API, and a nested container uses its parent's.
-  const canJoin = docker.value?.network === "USER" && context.parentId === undefined && context.frameworkId !== "";
-  const networks = canJoin ? requestedNetworks(task) : ok(undefined);
+  const canJoin = context.parentId === undefined && context.frameworkId !== "";
+  const network = docker.value ? ok(undefined) : commandNetwork(task, canJoin);
+  if (!network.ok) return network;
+  const networks = canJoin && docker.value?.network === "USER" ? requestedNetworks(task) : ok(undefined);
   if (!networks.ok) return networks;
   const linux = containerizer.value === "mesos" && task.container ? linuxSettings(task.container) : ok(undefined);
   if (!linux.ok) return linux;
@@ -98,13 +101,18 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
       ...(task !== given && { startsInSandbox: true }),
       user: dockerUser(given, context.config.switchUser),
     },
+    ...(network.value && { network: network.value }),
     linux: linux.value,
     volumes: persistent.value.length > 0 ? [...volumes.value, ...withoutImpliedSizes(persistent.value, given)] : volumes.value,
     ...size,
     ...lowPrioritySettings(context.config, size, revocableCpus(task.resources)),
     ...(context.gpus && { gpus: context.gpus }),
     ...restrictedPortsOf(given),
-    environment: containerEnvironment(task, context, containerizer.value),
+    environment: containerEnvironment(
+      task,
+      { ...context, hasOwnAddress: (network.value ?? context.around?.network) !== undefined },
+      containerizer.value,
+    ),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context),
   };

@@ -13,7 +13,7 @@ import {
   withheldCapabilities,
 } from "@mesolite/base";
 import { rangesTotal } from "@mesolite/resources";
-import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
+import type { ContainerInfo, ContainerInfo_DockerInfo, NetworkInfo_PortMapping, TaskInfo, Volume } from "@mesolite/wire";
 import { linuxParameters } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
 import { encryptedSecret } from "./secrets.ts";
@@ -92,6 +92,13 @@ function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, networ
   const wanted = docker.port_mappings ?? [];
   if (wanted.length === 0) return ok([]);
   if (network === "HOST" || network === "NONE") return err(`Port mappings require a BRIDGE or USER network, not ${network}`);
+  return checkedPortMappings(task, wanted);
+}
+
+export function checkedPortMappings(
+  task: Launchable,
+  wanted: readonly NetworkInfo_PortMapping[],
+): Result<readonly DockerPortMapping[]> {
   const ports = rangesTotal(task.resources ?? [], "ports");
   const mappings: DockerPortMapping[] = [];
   for (const mapping of wanted) {

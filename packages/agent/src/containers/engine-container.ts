@@ -2,7 +2,7 @@ import type { ContainerInfo, Image } from "@mesolite/wire";
 import type { Launchable } from "../state/task-run.ts";
 
 /** Marathon's default name for Docker's bridge network. */
-const bridgeName = "mesos-bridge";
+export const bridgeName = "mesos-bridge";
 
 /**
  * Converts a container of type MESOS that has an image into an equivalent container of type DOCKER. Apache Mesos unpacks such

@@ -20,6 +20,8 @@ export interface ContainerContext {
   readonly executorId: string;
   readonly containerId: string;
   readonly sandboxDir: string;
+  /** Set for a process container on a network, whose address only the containerizer knows. */
+  readonly hasOwnAddress?: boolean;
 }
 
 const subscriptionBackoffMax = "2secs"; // The same value as in Apache Mesos.
@@ -70,7 +72,7 @@ function agentVariables(task: Launchable, context: ContainerContext): Record<str
   const { config, framework } = context;
   const endpoint = context.agentPid.slice(context.agentPid.indexOf("@") + 1);
   const variables: Record<string, string> = {
-    LIBPROCESS_IP: endpoint.slice(0, endpoint.lastIndexOf(":")),
+    ...(!context.hasOwnAddress && { LIBPROCESS_IP: endpoint.slice(0, endpoint.lastIndexOf(":")) }),
     LIBPROCESS_PORT: "0",
     MESOS_FRAMEWORK_ID: context.frameworkId,
     MESOS_EXECUTOR_ID: context.executorId,

@@ -1,4 +1,4 @@
-import { confinedLabel, type ContainerSpec, noNewPrivilegesLabel } from "@mesolite/base";
+import { confinedLabel, type ContainerSpec, noNewPrivilegesLabel, privateTmpLabel } from "@mesolite/base";
 import type { TaskInfo } from "@mesolite/wire";
 
 /** Whether a policy without `privileged` has confined a task or executor. */
@@ -9,7 +9,8 @@ export function isConfined({ labels }: Pick<TaskInfo, "labels">): boolean {
 }
 
 /** The Docker Engine confines a container with an image. See `dockerSpec`. */
-export function confinedSpec(spec: ContainerSpec): ContainerSpec {
+export function confinedSpec(spec: ContainerSpec, { labels }: Pick<TaskInfo, "labels">): ContainerSpec {
   if (spec.docker) return { ...spec, docker: { ...spec.docker, isConfined: true } };
-  return spec.containerizer === "mesos" ? { ...spec, linux: { ...spec.linux, isConfined: true } } : spec;
+  const tmp = labels?.labels?.some(({ key }) => key === privateTmpLabel) && { hasPrivateTmp: true as const };
+  return spec.containerizer === "mesos" ? { ...spec, linux: { ...spec.linux, isConfined: true, ...tmp } } : spec;
 }

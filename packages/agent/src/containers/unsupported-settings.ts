@@ -9,11 +9,6 @@ type ContainerPredicate = (container: ContainerInfo) => boolean;
  */
 const unsupportedForProcesses: readonly (readonly [ContainerPredicate, string])[] = [
   [
-    ({ network_infos = [] }) => network_infos.some(({ name }) => name !== undefined),
-    "joins a network, but a container without an image can only use the host network",
-  ],
-  [({ hostname }) => hostname !== undefined, "sets hostname, but a process container always uses the host's name"],
-  [
     ({ volumes = [] }) => volumes.some(({ mode, source }) => mode === "RO" && !source?.secret),
     "mounts a volume read-only, which is not supported without an image. Set the volume's mode to RW, or use an image",
   ],

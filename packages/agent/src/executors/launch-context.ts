@@ -59,6 +59,6 @@ export function specOf(
     gpus: which.kind === "executor" ? executorGpus : taskGpus.get(which.taskId),
   });
   if (!spec.ok) return spec;
-  const confined = isConfined(launchable) ? confinedSpec(spec.value) : spec.value;
+  const confined = isConfined(launchable) ? confinedSpec(spec.value, launchable) : spec.value;
   return joinOwner(withImageSettings(confined, launchable, info), launchable, turn.state.frameworks.get(frameworkId)?.runs);
 }

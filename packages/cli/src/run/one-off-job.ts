@@ -28,8 +28,8 @@ export function oneOffJob(args: readonly string[], group: string, options: JobOp
   const { app, image, user, ranks, timeLimit, network, env = [], fetch = [] } = options;
   if (args.length === 0 && (image ?? app) === undefined)
     throw new CommandError("Specify a command, as in: mesolite run -- hostname");
-  if (image === undefined && network?.some((name) => name !== "host"))
-    throw new CommandError("--network must be used with --image, because a command without an image uses the machine's network");
+  if (image === undefined && network?.some((name) => /^(container\/)?bridge$/.test(name)))
+    throw new CommandError("--network bridge must be used with --image. A command can join a network such as @team");
   const program = (options.name ?? app ?? args[0] ?? image ?? "").split("/").at(-1) ?? "";
   const name = program
     .toLowerCase()

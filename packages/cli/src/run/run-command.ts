@@ -64,7 +64,7 @@ export function addRunCommand(program: Command): void {
       .option("--entrypoint <program>", "replace the entry point of the image")
       .option("-i, --interactive", "send standard input to the command")
       .option("-t, --tty", "run the command on a terminal")
-      .option("--network <name>", "network of the image, such as backend, /shop/default, bridge or host; repeatable", collect)
+      .option("--network <name>", "a network to join, such as backend, @team, /shop/default, bridge or host; repeatable", collect)
       .option("--cpus <number>", "CPUs per task; default: 1")
       .option("--mem <size>", "memory per task, in MiB or such as 4G; default: 128")
       .option("--gpus <number>", "GPUs per task")

@@ -12,6 +12,7 @@ import {
   ok,
   type Result,
 } from "@mesolite/base";
+import type { LaunchProgress } from "../containerizer.ts";
 import { type DeviceAccess, emptyPlan, extendPlan, type LaunchPlan, type Limits } from "../launch-plan.ts";
 import type { SystemUser } from "../sandbox/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -24,6 +25,7 @@ export interface PreparedContainer {
   readonly user: SystemUser | undefined;
   /** Aborts when the launch is cancelled. */
   readonly signal: AbortSignal;
+  readonly progress?: (step: LaunchProgress) => void;
 }
 
 export interface RunningContainer {

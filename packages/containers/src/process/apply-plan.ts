@@ -3,7 +3,7 @@
  * runs in it.
  */
 import { existsSync } from "node:fs";
-import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
+import { type ContainerNetwork, type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import { setLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { LaunchPlan } from "../launch-plan.ts";
@@ -11,7 +11,7 @@ import { type GuardedDevices, guardDevices } from "./device-access.ts";
 import type { PrivateView } from "./private-view.ts";
 
 /** The part of a launch plan that also applies to a container's health checks and sessions. The plan's devices are in `mounts`. */
-export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses"> & {
+export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses" | "joined" | "hostname"> & {
   readonly guarded?: GuardedDevices;
   readonly view?: PrivateView;
 };
@@ -21,13 +21,21 @@ export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroup
   const problem = unsupportedPart(plan, spec, cgroups !== undefined);
   if (problem !== undefined) return err(problem);
   if (cgroups) setLimits(cgroups, spec.containerId, plan.limits);
-  const { env, namespaces, addresses } = plan;
+  const { env, namespaces, addresses, joined, hostname } = plan;
   // A process container sees all devices of the host, so a device needs a mount only if its path in the container differs from
   // its host path.
   const renamed = plan.devices.filter(({ hostPath, containerPath }) => hostPath !== containerPath);
   const guard = plan.deviceAccess && guardDevices(spec, plan.deviceAccess, cgroups);
   const mounts = [...plan.mounts, ...renamed.map((device) => ({ ...device, readOnly: false })), ...(guard?.mounts ?? [])];
-  const rest = { env, mounts, namespaces, addresses, ...(guard && { guarded: guard.guarded }) };
+  const rest = {
+    env,
+    mounts,
+    namespaces,
+    addresses,
+    ...(joined && { joined }),
+    ...(hostname && { hostname }),
+    ...(guard && { guarded: guard.guarded }),
+  };
   return ok(Object.values(rest).some((part) => Object.keys(part).length > 0) ? rest : undefined);
 }
 
@@ -50,4 +58,9 @@ function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: bool
       return `an isolator requires the ipc namespace ${namespace.path}, but the task requests a private one`;
   }
   return undefined;
+}
+
+/** Returns what the statuses report about the network of a container. */
+export function networkOfPlan({ addresses = [], joined }: Partial<ProcessPlan> = {}): ContainerNetwork | undefined {
+  return addresses.length === 0 ? undefined : { ipAddresses: addresses, labels: [], ...(joined && { joined }) };
 }

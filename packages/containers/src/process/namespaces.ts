@@ -14,7 +14,7 @@ export interface CommandView {
   readonly readOnly: readonly string[];
   readonly ipc?: LinuxSettings["ipc"];
   /** The mounts and namespaces that isolators add. */
-  readonly plan?: Pick<ProcessPlan, "mounts" | "namespaces" | "view"> | undefined;
+  readonly plan?: Pick<ProcessPlan, "mounts" | "namespaces" | "view" | "hostname"> | undefined;
 }
 
 const none: readonly string[] = [];
@@ -56,12 +56,17 @@ export function inNamespaces(
   // `holder` is 0 for a container without a command, which has no process whose namespaces could be joined.
   if (holder && (view || planned.length + created.length + joined.length > 0)) {
     const pids = view ? [`--no-fork --pid=/proc/${holder}/ns/pid_for_children`] : [];
-    return restartIn([`nsenter --target ${holder} --mount`, ...created, ...joined, ...pids].join(" "));
+    return restartIn(
+      [`nsenter --target ${holder} --mount`, ...created, ...joined.map((option) => option.replace(/=.*/s, "")), ...pids].join(
+        " ",
+      ),
+    );
   }
   const mounts = [...readOnly.map((path) => ({ hostPath: path, containerPath: path, readOnly: true })), ...planned].map(
     mountCommand,
   );
   if (ipc) mounts.push(`mount -n -t tmpfs -o ${memoryOptions(ipc)} shm /dev/shm`);
+  if (plan?.hostname) mounts.push(`echo ${shellQuote(plan.hostname)} > /proc/sys/kernel/hostname`);
   const enter = [...(joined.length === 0 ? [] : ["nsenter", ...joined]), "unshare --mount", ...created].join(" ");
   if (view)
     return [

@@ -14,10 +14,26 @@ export interface PrivateView {
   readonly hidden: readonly string[];
   /** The directories that stay visible. Root mounts them, so no task may be able to replace any part of these paths. */
   readonly kept: readonly string[];
+  /** Set if the container has its own `/tmp`, which is in its sandbox, and its own `/dev/shm`. */
+  readonly tmp?: {
+    readonly sandboxDir: string;
+    /** The entries of the machine's `/tmp` that stay visible, because the agent or the container needs them. */
+    readonly kept: readonly string[];
+  };
 }
 
-/** @param parent the view of the parent container, unless that runs no command */
-export function privateViewOf(spec: ContainerSpec, hidden: readonly string[], parent: PrivateView | undefined): PrivateView {
+const tmpName = ".tmp";
+
+/**
+ * @param parent the view of the parent container, unless that runs no command
+ * @param ofAgent the directories of the agent
+ */
+export function privateViewOf(
+  spec: ContainerSpec,
+  hidden: readonly string[],
+  parent: PrivateView | undefined,
+  ofAgent: readonly string[],
+): PrivateView {
   // A directory that is created later could no longer be covered.
   for (const directory of hidden) mkdirSync(directory, { recursive: true });
   const outer = parent?.kept ?? [spec.parent === undefined ? spec.sandboxDir : parentSandbox(spec.sandboxDir)];
@@ -28,7 +44,37 @@ export function privateViewOf(spec: ContainerSpec, hidden: readonly string[], pa
   return {
     hidden: [...new Set(hidden)].filter((path) => !hidden.some((other) => path.startsWith(`${other}/`))),
     kept: [...new Set([...outer, ...volumes, ...secrets])],
+    ...(spec.linux?.hasPrivateTmp && { tmp: privateTmp(spec, [...ofAgent, ...hidden]) }),
   };
+}
+
+function privateTmp(
+  { sandboxDir, volumes, environment }: ContainerSpec,
+  ofAgent: readonly string[],
+): NonNullable<PrivateView["tmp"]> {
+  const needed = [...ofAgent, environment["MESOS_DOMAIN_SOCKET"], ...volumes.map(({ hostPath }) => hostPath)];
+  return { sandboxDir, kept: [...new Set(needed.flatMap((path) => /^\/tmp\/([^/]+)/.exec(path ?? "")?.[1] ?? []))] };
+}
+
+/** The task can replace any entry of its sandbox with a link, so root changes and mounts only a directory that it has entered. */
+function tmpCommands({ sandboxDir, kept }: NonNullable<PrivateView["tmp"]>): readonly string[] {
+  return [
+    `cd -P ${shellQuote(sandboxDir)}`,
+    `mkdir -p ${tmpName}`,
+    `cd -P ${tmpName}`,
+    `[ "$PWD" = "$OLDPWD/${tmpName}" ]`,
+    "chmod 1777 .",
+    "exec 5< /tmp",
+    "mount -n --no-canonicalize --bind -o nosuid,nodev . /tmp",
+    ...kept
+      .map(shellQuote)
+      .flatMap((name) => [
+        `{ [ -d /proc/self/fd/5/${name} ] && mkdir ${name} || (set -C; : > ${name}); }`,
+        `mount -n --no-canonicalize --rbind /proc/self/fd/5/${name} /tmp/${name}`,
+      ]),
+    "exec 5<&-",
+    "mount -n -t tmpfs -o nosuid,nodev,mode=1777 shm /dev/shm",
+  ];
 }
 
 /**
@@ -38,7 +84,7 @@ export function privateViewOf(spec: ContainerSpec, hidden: readonly string[], pa
 export const startInit = `init=$(unshare --pid /bin/sh -c 'cd /; while sleep 2000000000 || [ $? -gt 128 ]; do :; done < /dev/null > /dev/null 2>&1 & echo $!')`;
 
 /** Returns the commands that set up the view, for a shell whose children start in the new namespaces. */
-export function viewCommands({ hidden, kept }: PrivateView): readonly string[] {
+export function viewCommands({ hidden, kept, tmp }: PrivateView): readonly string[] {
   const covers = hidden.flatMap((directory) => [
     // The working directory keeps referring to the covered files.
     `cd ${shellQuote(directory)}`,
@@ -53,6 +99,7 @@ export function viewCommands({ hidden, kept }: PrivateView): readonly string[] {
   ]);
   return [
     ...covers,
+    ...(tmp ? tmpCommands(tmp) : []),
     // The supervisor is outside the namespace, and reaches its own entry through its working directory.
     "cd /proc",
     "mount -n -t proc -o nosuid,nodev,noexec proc /proc",

@@ -147,12 +147,13 @@ function identify(mounts: readonly FileMount[]): string {
 /**
  * Returns the lines of a mountinfo table whose parent is not a shared mount. Such a mount does not propagate to the helper's
  * namespace, so a task would write to the directory below a newly mounted disk. Under systemd, mounts are shared by default.
+ * The mounts that keep the namespaces of containers do not matter.
  */
 export function unpropagatedMounts(table: string): string {
   const shared = new Set(table.match(/^\d+(?= \S+ \S+ \S+ \S+ \S+ shared:)/gm));
   return table
     .split("\n")
-    .filter((line) => !shared.has(line.split(" ", 2)[1] ?? ""))
+    .filter((line) => !shared.has(line.split(" ", 2)[1] ?? "") && !line.includes(" - nsfs "))
     .join("\n");
 }
 

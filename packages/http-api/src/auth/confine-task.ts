@@ -1,12 +1,12 @@
 /** Changes a task that its policy allows, so that the agent runs it within that policy. */
-import { confinedLabel, containerUserLabel, noNewPrivilegesLabel } from "@mesolite/base";
+import { confinedLabel, containerUserLabel, noNewPrivilegesLabel, privateTmpLabel } from "@mesolite/base";
 import type { Label, TaskInfo } from "@mesolite/wire";
 import type { Acls, AppPolicy } from "./decide.ts";
 import { allowsContainerRoot, type HostAccess, isListed, isUserParameter } from "./host-access.ts";
 
 type Launch = Pick<TaskInfo, "command" | "container" | "labels" | "limits" | "resources">;
 
-const ownLabels: ReadonlySet<string> = new Set([confinedLabel, containerUserLabel, noNewPrivilegesLabel]);
+const ownLabels: ReadonlySet<string> = new Set([confinedLabel, containerUserLabel, noNewPrivilegesLabel, privateTmpLabel]);
 
 /**
  * Sets the user, labels and limits of a task or executor. `command.user` is always one of the policy's users, because it owns
@@ -56,6 +56,7 @@ function securityLabels(acls: Acls | undefined, policy: AppPolicy): readonly Lab
   return [
     ...(policy.privileged ? [] : [{ key: noNewPrivilegesLabel, value: "true" }]),
     ...(isConfined ? [{ key: confinedLabel }] : []),
+    ...(policy.private_tmp ? [{ key: privateTmpLabel }] : []),
   ];
 }
 

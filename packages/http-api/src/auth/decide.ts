@@ -37,6 +37,8 @@ export interface AppPolicy {
   readonly default_user?: string;
   /** Whether an image may run as any user, including root, in a container that is isolated from the agent. */
   readonly container_root?: boolean;
+  /** Whether confined commands get their own `/tmp` and `/dev/shm`, and their sandbox as `HOME`. */
+  readonly private_tmp?: boolean;
   /** The highest resource limits of one task, by resource name. Higher limits are lowered at launch. */
   readonly task_limits?: Readonly<Record<string, number>>;
   /** Whether agents stop the writers of `role` once it stores more than `task_limits.disk`. */

@@ -47,6 +47,7 @@ const switches: readonly string[] = [
   "privileged",
   "custom_executors",
   "container_root",
+  "private_tmp",
   "preemptible",
   "unrestricted",
   "enforces_disk_limit",

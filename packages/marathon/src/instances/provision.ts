@@ -4,11 +4,12 @@ import type { AgentInfo, ContainerRun, Instance, Task } from "../model/instance.
 import type { Reservation } from "../model/reservation.ts";
 import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hasReplicas } from "../runspec/app/replica-names.ts";
+import { hasInstanceNumbers, hasReplicas } from "../runspec/app/replica-names.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
 import { pendingSecretsOf } from "../secrets/pending-secrets.ts";
 import { vacantOwners } from "../state/sidecars.ts";
 import type { Turn } from "../turn.ts";
+import { freeNumbers } from "./instance-numbers.ts";
 import { pinLaunch, pinRun } from "./pin-hosts.ts";
 import { claimReplica } from "./replica-records.ts";
 import { putInstance } from "./update-instance.ts";
@@ -42,6 +43,9 @@ export function provision(
     agent: agentOfOffer(offer),
     task: pendingSecrets ? { ...task, pendingSecrets } : task,
     reservation,
+    // The instance may be older than the definition that numbers it.
+    ...(instance.number === undefined &&
+      hasInstanceNumbers(app) && { number: freeNumbers(turn.state.instances.ofApp(app.id)).next().value }),
     ...(hasReplicas(app) && { replica: claimReplica(turn, app, instance, offer.hostname) }),
     ...(app.sidecar && { ownerTaskId: vacantOwners(turn.state, app, offer.agent_id.value)[0]?.task?.id }),
   };

@@ -15,7 +15,7 @@ import type { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
 import { withRegistryLogin } from "../permissions/registry-logins.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hasReplicas, takesHostName } from "../runspec/app/replica-names.ts";
+import { commandHostNameOf, hasReplicas, takesHostName } from "../runspec/app/replica-names.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
@@ -150,9 +150,10 @@ export function launch(
   return instance;
 }
 
-function withHostName({ state }: Turn, task: TaskInfo, app: App, { replica }: Instance): TaskInfo {
-  if (replica === undefined || !task.container || !hasReplicas(app) || !takesHostName(app)) return task;
-  return { ...task, container: { ...task.container, hostname: hostNameOf(state, app.id, replica) } };
+function withHostName({ state }: Turn, task: TaskInfo, app: App, { number, replica }: Instance): TaskInfo {
+  const isReplica = replica !== undefined && hasReplicas(app) && takesHostName(app);
+  const hostname = isReplica ? hostNameOf(state, app.id, replica) : commandHostNameOf(app, number);
+  return hostname === undefined || !task.container ? task : { ...task, container: { ...task.container, hostname } };
 }
 
 /**

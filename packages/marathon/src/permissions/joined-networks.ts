@@ -1,7 +1,7 @@
 /** Applies policies and ACLs to the networks of apps, pods and jobs. */
 import { appPolicyOf, type FoundPolicy, grantText, isNetworkOf, limitedGroups, listsNetwork } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
-import { groupOf, hasClusterLabels, type NamedNetwork, namedNetworksOf } from "../runspec/app/app-networks.ts";
+import { groupOf, hasClusterLabels, type NamedNetwork, namedNetworksOf, usesImage } from "../runspec/app/app-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { aclIdOf } from "./permissions.ts";
@@ -18,10 +18,12 @@ export function requestedNetworks(config: MarathonConfig, app: App): readonly Jo
   if (named.length === 0) return [];
   const policy = restrictionOf(config, app)?.policy;
   const [path, home] = [aclIdOf(app.id), `/${policy?.team ?? segmentsOf(groupOf(app))[0] ?? ""}`];
+  // With this feature, the agents run Apache Mesos, which can put a process on a CNI network.
+  const hasEngine = usesImage(app) || config.enableFeatures.includes("pod_isolation");
   return named.map((network) => {
     const { name, index } = network;
     // Docker would take `default` for its bridge.
-    const isPlain = !name.includes("/") && name !== "default" && !hasClusterLabels(app.networks[index]!);
+    const isPlain = hasEngine && !/[/@]/.test(name) && name !== "default" && !hasClusterLabels(app.networks[index]!);
     const mayBeDocker = isPlain && (!policy || listsNetwork(policy, name));
     // A listed name is always allowed, so it must not lead into a group that the deployer does not own.
     const id = mayBeDocker && policy && (path === home || hasOwnDeployer(config, path)) ? `${path}/${name}` : network.id;

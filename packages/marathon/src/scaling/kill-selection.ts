@@ -1,6 +1,7 @@
 import { duplicatesIn } from "../instances/instance-numbers.ts";
 import { hasLiveTask, type Instance, isHealthy } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasInstanceNumbers } from "../runspec/app/replica-names.ts";
 import { byLevel, takeFromFullest } from "./fullest-groups.ts";
 
 const weights: Readonly<Record<string, number>> = {
@@ -69,7 +70,7 @@ export function selectForKill(
   const fields = groupedBy.length > 0 ? groupedBy : (app.spread ?? []).slice(0, 1);
   const rest = duplicates.size === 0 ? live : live.filter((instance) => !duplicates.has(instance));
   // Instance numbers and OLDEST_FIRST are explicit choices of an order, so they take precedence over default spreading.
-  const keepsSpread = isSpread && fields.length === 0 && !app.instanceNumbers && app.killSelection === "YOUNGEST_FIRST";
+  const keepsSpread = isSpread && fields.length === 0 && !hasInstanceNumbers(app) && app.killSelection === "YOUNGEST_FIRST";
   return [...first, ...takeFromFullest(keepsSpread ? fullestAgentsFirst(app, rest) : rest, fields, count - first.length)];
 }
 

@@ -8,6 +8,7 @@ import { counts, hasLiveTask, type Instance, isStopping, isSuspended, isUnreacha
 import { volumesExcept } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasInstanceNumbers } from "../runspec/app/replica-names.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasRanks } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -76,7 +77,7 @@ function returningOf(turn: Turn, app: App): number {
 
 /** Counts the stopping instances whose replacements must wait, because they need the same volumes or the same instance number. */
 function awaitedOf(turn: Turn, app: App, wanted: number): number {
-  if (!app.instanceNumbers) return returningOf(turn, app);
+  if (!hasInstanceNumbers(app)) return returningOf(turn, app);
   const isNeeded = (one: Instance): boolean => (one.number ?? wanted) < wanted || (isResident(app) && keepsVolumes(turn, one));
   return turn.state.instances.countWhere(app.id, (one) => isStopping(one) && isNeeded(one));
 }
@@ -136,7 +137,7 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   const dormant = dormantOf(turn, app).slice(0, now);
   for (const instance of dormant) resume(turn, app, instance);
   const run = turn.state.jobs.runs.get(app.id)?.run;
-  const isNumbered = app.instanceNumbers || (run && hasRanks(run.job));
+  const isNumbered = hasInstanceNumbers(app) || (run && hasRanks(run.job));
   const numbers = isNumbered ? freeNumbers(turn.state.instances.ofApp(app.id), run?.finishedRanks) : undefined;
   for (let i = dormant.length; i < now; i++) {
     const instance = newInstance(turn, app);
@@ -152,7 +153,7 @@ export function resume(turn: Turn, app: App, instance: Instance): void {
   const { version: runSpecVersion, versionInfo, unreachableStrategy } = app;
   const isRetained = !turn.state.instances.get(instance.id);
   const number =
-    isRetained && app.instanceNumbers ? numberFor(turn.state.instances.ofApp(app.id), instance.number) : instance.number;
+    isRetained && hasInstanceNumbers(app) ? numberFor(turn.state.instances.ofApp(app.id), instance.number) : instance.number;
   if (isRetained) adoptRetained(turn, instance);
   const configVersion = versionInfo.lastConfigChangeAt;
   putInstance(turn, { ...instance, goal: "Running", number, runSpecVersion, configVersion, unreachableStrategy });

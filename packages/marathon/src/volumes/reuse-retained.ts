@@ -3,6 +3,7 @@ import { expungeInstance } from "../instances/update-instance.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasInstanceNumbers } from "../runspec/app/replica-names.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type RetainedVolumes, isOldCopy } from "../state/volume-state.ts";
@@ -68,7 +69,7 @@ export function instanceOfRetained(app: App, kept: RetainedVolumes, nowMs: numbe
     configVersion: app.versionInfo.lastConfigChangeAt,
     goal: "Stopped",
     condition: "Killed",
-    number: app.instanceNumbers ? kept.number : undefined,
+    number: hasInstanceNumbers(app) ? kept.number : undefined,
     replica: kept.replica,
     sinceMs: nowMs,
     stoppedAtMs,

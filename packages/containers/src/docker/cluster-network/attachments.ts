@@ -10,7 +10,6 @@ import {
   type LeaseRequest,
   type MachineNetwork,
   must,
-  networkLabels,
   ok,
   parseRange,
   type ResolverSettings,
@@ -23,7 +22,9 @@ import type { ContainerBody } from "../run-options.ts";
 import { SharedCalls } from "../shared-calls.ts";
 import { checkOutsider, checkParameters, chooseNetworks } from "./choose-networks.ts";
 import { ensureEngineNetwork } from "./engine-network.ts";
-import { HeldLeases, leaseLabel } from "./held-leases.ts";
+import { HeldLeases } from "../../cluster-network/held-leases.ts";
+import { hostnameProblem, membershipOf } from "../../cluster-network/lease-settings.ts";
+import { holdersIn, leaseLabel } from "./lease-holders.ts";
 import {
   applyResolver,
   hideHostname,
@@ -69,8 +70,6 @@ interface Reservation {
 
 /** Earlier versions of the Engine API take the MAC address from the container, and not from its endpoint. */
 const endpointMacApiMinor = 44;
-/** The kernel's limit is 64, and `hideHostname` adds one. */
-const maxHostnameBytes = 63;
 
 export class Attachments {
   readonly #engine: Engine;
@@ -83,7 +82,7 @@ export class Attachments {
   constructor(engine: Engine, options: AttachmentOptions) {
     this.#engine = engine;
     this.#options = options;
-    this.#leases = new HeldLeases(engine, options.owner, () => options.clusterNetwork?.current?.leaseSocket);
+    this.#leases = new HeldLeases(options.owner, () => options.clusterNetwork?.current?.leaseSocket, holdersIn(engine));
   }
 
   /**
@@ -195,8 +194,8 @@ export class Attachments {
     // Podman does not know the address, so it cannot put a default hostname into /etc/hosts.
     if (engine.isPodman) body["Hostname"] ||= containerId.slice(-12);
     const hostname = body["Hostname"] as string | undefined;
-    if (hostname && Buffer.byteLength(hostname) > maxHostnameBytes)
-      return err(`the hostname "${hostname}" is longer than ${maxHostnameBytes} characters`);
+    const problem = hostnameProblem(hostname);
+    if (problem !== undefined) return err(problem);
     // The launch plan may have been made before the DNS server had started.
     const published = readPublished(this.#options.resolverDir);
     const files = {
@@ -209,7 +208,7 @@ export class Attachments {
     writeFileSync(this.#recordOf(containerId), JSON.stringify(attachment));
     body.Labels[leaseLabel] = containerId;
     const prepared = await (engine.isPodman
-      ? prepareForPodman(body, lease, directory)
+      ? prepareForPodman(body, lease, this.#leases)
       : this.#prepareForDocker(body, reservation));
     return prepared.ok ? ok(attachment) : prepared;
   }
@@ -238,10 +237,7 @@ function leaseRequest(
 ): Omit<LeaseRequest, "owner"> {
   return {
     endpointId: taskId,
-    networks: [...new Set(networks.map(({ id }) => id))],
-    isInternal: networks.every(({ labels }) =>
-      labels.some(({ key, value }) => key === networkLabels.internal && value === "true"),
-    ),
+    ...membershipOf(networks),
     mappedPorts: Object.keys(HostConfig["PublishAllPorts"] ? ExposedPorts : HostConfig.PortBindings).flatMap((text) => {
       const [port, protocol] = text.split("/");
       return protocol === "tcp" || protocol === "udp" ? [{ port: Number(port), protocol }] : [];

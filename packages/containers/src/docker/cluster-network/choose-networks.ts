@@ -1,10 +1,11 @@
 /** Decides whether a container joins the cluster network or a Docker network. */
 import { type DockerSpec, err, type JoinedNetwork, ok, type Result } from "@mesolite/base";
+import { joinedNetwork } from "../../cluster-network/lease-settings.ts";
 import { inspect } from "../docker-recovery.ts";
 import type { Engine } from "../engine.ts";
 import type { ContainerBody } from "../run-options.ts";
 import { type EngineNetwork, isClusterNetwork, listNetworks } from "./engine-network.ts";
-import { leaseLabel } from "./held-leases.ts";
+import { leaseLabel } from "./lease-holders.ts";
 
 const builtInModes = ["host", "bridge", "none"];
 const reservedParameters = ["net", "network", "ip", "ip6", "mac-address", "net-alias", "network-alias", "link"];
@@ -20,15 +21,15 @@ export async function chooseNetworks(
 ): Promise<Result<readonly JoinedNetwork[]>> {
   const existing = networks.every(({ name }) => name.startsWith("/")) ? [] : await listNetworks(engine);
   const joined: JoinedNetwork[] = [];
-  for (const { name, id, labels, hasFixedAddress } of networks) {
+  for (const requested of networks) {
+    const { name } = requested;
     if (isEngineName(name, existing) || (name === "default" && !hasClusterNetwork))
       return networks.length === 1 ? ok([]) : err(`the Docker network "${name}" cannot be combined with other networks`);
-    if (id === undefined) return err(`"${name}" is not a valid network name: expected a name such as backend or /shop/backend`);
+    const one = joinedNetwork(requested);
+    if (!one.ok) return one;
     if (!hasClusterNetwork)
       return err(`cannot join the network "${name}": this agent has no cluster network, and no Docker network of that name`);
-    if (hasFixedAddress)
-      return err(`the network "${name}" assigns the container's address: remove ip_address from network_infos`);
-    joined.push({ name, id, labels });
+    joined.push(one.value);
   }
   return ok(joined);
 }

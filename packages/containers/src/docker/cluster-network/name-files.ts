@@ -4,7 +4,8 @@
  */
 import { chmodSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
-import { type JoinedNetwork, networkLabels, type ResolverSettings, searchDomainsOf } from "@mesolite/base";
+import { type JoinedNetwork, type ResolverSettings, searchDomainsOf } from "@mesolite/base";
+import { searchDomainOf } from "../../cluster-network/lease-settings.ts";
 import type { ContainerBody } from "../run-options.ts";
 
 /** The contents of files in `/etc`, by name. */
@@ -18,7 +19,7 @@ export function ownResolver(
   networks: readonly JoinedNetwork[],
   cluster: ResolverSettings | undefined,
 ): ResolverSettings {
-  const domain = networks.flatMap(({ labels }) => labels).find(({ key }) => key === networkLabels.searchDomain)?.value;
+  const domain = searchDomainOf(networks);
   const search = [...new Set([...(domain ? [domain] : []), ...listOf(body, "DnsSearch")])];
   const servers = listOf(body, "Dns").filter((address) => address !== embeddedResolver);
   const isDefault = servers.some((address) => cluster?.nameservers.includes(address));

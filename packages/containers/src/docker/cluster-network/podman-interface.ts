@@ -2,18 +2,18 @@
  * Podman rejects a network whose subnet the machine already uses. But it can prepare a container without running its command, so
  * the container gets the network `none`, and the agent adds the interface and the port mappings.
  */
-import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressLease, err, type MachineNetwork, ok, parseIpv4, type Result } from "@mesolite/base";
-import { addInterface, mapPorts, type PortMapping, unmapPorts } from "@mesolite/host-network";
+import { type AddressLease, err, type MachineNetwork, parseIpv4, type Result } from "@mesolite/base";
+import { addInterface, type PortMapping } from "@mesolite/host-network";
+import type { HeldLeases } from "../../cluster-network/held-leases.ts";
 import { inspect } from "../docker-recovery.ts";
 import type { Engine } from "../engine.ts";
 import type { ContainerBody } from "../run-options.ts";
 
-/** Takes the network out of the create request, and maps the container's ports. @param directory of the container's lease */
+/** Takes the network out of the create request, and maps the container's ports. */
 export async function prepareForPodman(
   { HostConfig }: ContainerBody,
   lease: AddressLease,
-  directory: string,
+  leases: HeldLeases,
 ): Promise<Result<unknown>> {
   const mappings: PortMapping[] = [];
   for (const [target, bindings] of Object.entries(HostConfig.PortBindings))
@@ -25,10 +25,7 @@ export async function prepareForPodman(
       mappings.push({ hostAddress, hostPort: Number(HostPort), containerPort: Number(port), protocol });
     }
   Object.assign(HostConfig, { NetworkMode: "none", PortBindings: {}, Dns: undefined, DnsSearch: undefined });
-  if (mappings.length === 0) return ok(undefined);
-  writeFileSync(`${directory}/has-ports`, "");
-  const mapped = await mapPorts(lease.containerId, lease.address, mappings);
-  return mapped.ok ? mapped : err(`cannot map the container's ports: ${mapped.error}`);
+  return leases.mapPorts(lease, mappings);
 }
 
 /** The interface disappears with the container's network namespace. @throws EngineError */
@@ -41,12 +38,4 @@ export async function addPodmanInterface(
   const pid = (await inspect(engine, engineId))?.State.Pid;
   if (!pid) return err("Podman has not created the container's network namespace");
   return addInterface(machine, lease, `/proc/${pid}/ns/net`);
-}
-
-/** Returns false if mappings remain. */
-export async function unmapPodmanPorts(containerId: string, directory: string): Promise<boolean> {
-  const marker = `${directory}/has-ports`;
-  if (existsSync(marker) && !(await unmapPorts(containerId)).ok) return false;
-  rmSync(marker, { force: true });
-  return true;
 }

@@ -4,7 +4,7 @@ import { type CheckProbe, type CheckResult, isRunnable } from "@mesolite/base";
 import type { Cgroups } from "../../cgroup/cgroups.ts";
 import { within } from "../../deadline.ts";
 import { commandResult, commandTimedOut } from "../../probe/command-result.ts";
-import { probeHttp, probeTcp } from "../../probe/network-probes.ts";
+import { probeHttp, probeTcp, type SourceFor } from "../../probe/network-probes.ts";
 import { hostSeenFromOutside } from "../../probe/probe-host.ts";
 import type { ProcessContext } from "../../sessions/process-session.ts";
 import type { ProcessPlan } from "../apply-plan.ts";
@@ -46,10 +46,16 @@ export async function probeByNetwork(
   plan: ProcessPlan | undefined,
   probe: Exclude<CheckProbe, { kind: "command" }>,
   timeoutMs: number,
+  sourceFor?: SourceFor,
 ): Promise<CheckResult> {
   const hasOwnNetwork = plan !== undefined && (plan.namespaces.network !== undefined || plan.addresses.length > 0);
   const host = hasOwnNetwork ? hostSeenFromOutside({ network: "own", addresses: plan.addresses }, probe.host) : probe.host;
   if (host === undefined)
     return { kind: "failed", message: "the container has its own network namespace, but no IP address to check" };
-  return probe.kind === "http" ? probeHttp({ ...probe, host }, timeoutMs) : probeTcp({ ...probe, host }, timeoutMs);
+  // The daemon address passes isolation, so a check must not use it when it is redirected to another container.
+  const ownSource: SourceFor = (target) => (plan?.joined && plan.addresses.includes(target) ? sourceFor?.(target) : undefined);
+  if (probe.kind === "tcp") return probeTcp({ ...probe, host }, timeoutMs, undefined, ownSource(host));
+  const resolve = (other: string): string | undefined =>
+    hasOwnNetwork ? hostSeenFromOutside({ network: "own", addresses: plan.addresses }, other) : other;
+  return probeHttp({ ...probe, host }, timeoutMs, resolve, ownSource);
 }

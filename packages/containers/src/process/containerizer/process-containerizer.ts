@@ -33,11 +33,13 @@ import type {
   LaunchProgress,
 } from "../../containerizer.ts";
 import type { DeviceAccess } from "../../launch-plan.ts";
+import type { SourceFor } from "../../probe/network-probes.ts";
 import { addLine } from "../../sandbox/add-line.ts";
 import { OpenSessions } from "../../sessions/open-sessions.ts";
 import { openProcessSession } from "../../sessions/process-session.ts";
 import { openProcessTerminal } from "../../sessions/process-terminal.ts";
 import type { Session, TerminalInput } from "../../sessions/session.ts";
+import { networkOfPlan } from "../apply-plan.ts";
 import { contextIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "../container-files.ts";
 import { changeDeviceAccess } from "../change-device-access.ts";
@@ -76,6 +78,8 @@ export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "run
   readonly outlivingCgroups?: readonly string[];
   /** The directories in which a confined container sees only its own data. Undefined if the agent cannot create namespaces. */
   readonly taskDirectories?: readonly string[] | undefined;
+  /** Returns the address from which a container on the cluster network accepts checks. */
+  readonly sourceFor?: SourceFor;
 }
 
 /** The maximum number of concurrent launches. It is enough to keep all CPUs busy, and more would only delay each launch. */
@@ -117,7 +121,11 @@ export class ProcessContainerizer implements Containerizer {
       switchUser,
       outlivingCgroups: options.outlivingCgroups ?? [],
       viewOf: (spec) =>
-        options.taskDirectories && privateViewOf(spec, options.taskDirectories, this.#containers.get(spec.parent)?.plan?.view),
+        options.taskDirectories &&
+        privateViewOf(spec, options.taskDirectories, this.#containers.get(spec.parent)?.plan?.view, [
+          options.runtimeDir,
+          options.owner,
+        ]),
       limitConcurrency: pLimit(maxConcurrentLaunches),
     };
     this.#cleanup = { files: this.#files, logs: launching.logs, cgroups, isolators, log: options.log };
@@ -159,9 +167,9 @@ export class ProcessContainerizer implements Containerizer {
     }));
     if (launched.ok) {
       const running = container.pid > 0 ? { pid: container.pid } : {};
-      const ipAddresses = container.plan?.addresses ?? [];
+      const networkInfo = networkOfPlan(container.plan);
       notifyStarted(this.#options.isolators, spec, running, this.#options.log);
-      return { kind: "started", ...running, ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels: [] } }) };
+      return { kind: "started", ...running, ...(networkInfo && { networkInfo }) };
     }
     // The launch helper may still run the script after the state has been removed. That is harmless, because the script then fails
     // to create its record and exits.
@@ -293,7 +301,7 @@ export class ProcessContainerizer implements Containerizer {
 
   async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
     const container = this.#containers.get(containerId);
-    if (probe.kind !== "command") return probeByNetwork(container?.plan, probe, timeoutMs);
+    if (probe.kind !== "command") return probeByNetwork(container?.plan, probe, timeoutMs, this.#options.sourceFor);
     const unknownUser = await this.#findUser(container);
     if (unknownUser !== undefined) return { kind: "failed", message: unknownUser };
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
@@ -410,7 +418,8 @@ export class ProcessContainerizer implements Containerizer {
       const limits = await recoverLimits(isolators, spec, { pid: pid > 0 ? pid : undefined });
       if (cgroups) changeLimits(cgroups, spec.containerId, limits);
       container.phase = "running";
-      return recovered;
+      const network = networkOfPlan(container.plan);
+      return network ? { ...recovered, network } : recovered;
     }
     container.phase = "ended";
     container.isExitReported = true;

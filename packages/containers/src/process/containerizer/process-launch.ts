@@ -62,11 +62,11 @@ export async function launchProcess(
   const { limitConcurrency } = dependencies;
   if (spec.uris.length === 0) {
     return limitConcurrency(async () => {
-      const prepared = await prepareLaunch(spec, container, cancel, dependencies);
+      const prepared = await prepareLaunch(spec, container, cancel, dependencies, progress);
       return prepared.ok ? start(spec, prepared.value, container, cancel, dependencies, progress) : prepared;
     });
   }
-  const prepared = await limitConcurrency(() => prepareLaunch(spec, container, cancel, dependencies));
+  const prepared = await limitConcurrency(() => prepareLaunch(spec, container, cancel, dependencies, progress));
   if (!prepared.ok) return prepared;
   const { sandbox, user } = prepared.value;
   await openLogs(sandbox, user);
@@ -95,6 +95,7 @@ async function prepareLaunch(
   container: ProcessContainer,
   cancel: AbortSignal,
   { files, logs, cgroups, isolators, switchUser, viewOf }: LaunchDependencies,
+  progress: (step: LaunchProgress) => void,
 ): Promise<Result<PreparedLaunch>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
@@ -129,12 +130,13 @@ async function prepareLaunch(
   }
   if (parent !== undefined) cgroups?.nest(containerId, parent);
   cgroups?.create(containerId);
-  const plan = await planLaunch(isolators, { spec, sandbox, user, signal: cancel });
+  const plan = await planLaunch(isolators, { spec, sandbox, user, signal: cancel, progress });
   const applied = plan.ok ? applyPlan(plan.value, spec, cgroups) : plan;
   if (!applied.ok) return applied;
   // Root could undo the mounts, and its tasks, such as backups, may need the whole machine.
   const view = linux?.isConfined && user && viewOf(spec);
-  container.plan = view ? { env: {}, mounts: [], namespaces: {}, addresses: [], ...applied.value, view } : applied.value;
+  const env = { ...(linux?.hasPrivateTmp && { HOME: spec.sandboxDir }), ...applied.value?.env };
+  container.plan = view ? { mounts: [], namespaces: {}, addresses: [], ...applied.value, env, view } : applied.value;
   if (container.plan) {
     const invalid =
       isRunnable(command) && unrunnable({ command, environment: environmentOf(spec, container), secretVariables, user });

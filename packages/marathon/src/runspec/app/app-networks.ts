@@ -14,9 +14,8 @@ export interface NamedNetwork {
   readonly isInternal: boolean;
 }
 
-/** A definition without an image has none, because a process cannot join a network. */
 export function namedNetworksOf(app: App): readonly NamedNetwork[] {
-  if (app.networks[0]?.mode !== "container" || !usesImage(app)) return [];
+  if (app.networks[0]?.mode !== "container") return [];
   const ownName = isRunSpecId(app.id) ? [] : [app.id.slice(app.id.lastIndexOf("/") + 1)];
   return app.networks.flatMap((network, index) => {
     const { name = "default", labels } = network;

@@ -1,9 +1,11 @@
-/** The names that the replicas of a Compose service get from its definition. */
+/** The names that instances, such as the replicas of a Compose service, get from their definition. */
+import { serviceDomain } from "@mesolite/api";
 import { isComposeService } from "@mesolite/base";
-import { isRunSpecId, segmentsOf } from "../path-id.ts";
-import { aliasesOf } from "./app-networks.ts";
+import { hostnameOf, isRunSpecId, segmentsOf } from "../path-id.ts";
+import { aliasesOf, usesImage } from "./app-networks.ts";
 import type { App } from "./app.ts";
 import { isHostNetworking } from "./normalise-networks.ts";
+import { isResident } from "./resident.ts";
 import { sharedNamespaces } from "./sidecar-settings.ts";
 
 const maxLabelLength = 63;
@@ -30,4 +32,17 @@ export function firstReplicaAliasOf(app: App): string | undefined {
 /** Returns `PROJECT-SERVICE-N` as one DNS label. A long name loses its beginning, which all services of the project share. */
 export function replicaNameOf(appId: string, number: number): string {
   return [...segmentsOf(appId).slice(-2), number].join("-").replaceAll(".", "-").slice(-maxLabelLength).replace(/^-+/, "");
+}
+
+/** On a network, an instance with a volume needs a name that outlives its address. A Compose service has its replicas for that. */
+export function hasInstanceNumbers(app: App): boolean {
+  if (app.instanceNumbers) return true;
+  return app.networks[0]?.mode === "container" && isResident(app) && !app.onEveryAgent && !app.sidecar && !isComposeService(app);
+}
+
+/** Returns the host name of a command on a network, which is the instance's DNS name if that is short enough. */
+export function commandHostNameOf(app: App, number: number | undefined): string | undefined {
+  if (number === undefined || app.networks[0]?.mode !== "container" || usesImage(app)) return undefined;
+  const name = `${number}.${hostnameOf(app.id)}.${serviceDomain}`;
+  return name.length <= maxLabelLength ? name : undefined;
 }

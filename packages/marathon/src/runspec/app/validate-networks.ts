@@ -9,7 +9,7 @@ import {
   oneLine,
 } from "@mesolite/base";
 import { nested, violation, type Violation } from "../failure.ts";
-import { aliasesOf, groupOf, hasClusterLabels, namedNetworksOf, usesImage } from "./app-networks.ts";
+import { aliasesOf, groupOf, hasClusterLabels, namedNetworksOf } from "./app-networks.ts";
 import type { App, Network } from "./app.ts";
 
 export interface NetworkRules {
@@ -42,9 +42,7 @@ export function validateNetworks(app: App, rules: NetworkRules): Violation[] {
     if (network.mode !== "container" && network.name !== undefined) {
       found.push(violation(`/networks(${i})/name`, "only a container network can have a name"));
     }
-    found.push(
-      ...nested(`/networks(${i})`, hasClusterNetwork ? onClusterNetwork(app, network, rules) : withoutClusterNetwork(network)),
-    );
+    found.push(...nested(`/networks(${i})`, hasClusterNetwork ? onClusterNetwork(app, network) : withoutClusterNetwork(network)));
   });
   return found;
 }
@@ -58,19 +56,12 @@ function withoutClusterNetwork(network: Network): Violation[] {
     : [];
 }
 
-function onClusterNetwork(app: App, network: Network, { enableFeatures }: NetworkRules): Violation[] {
+function onClusterNetwork(app: App, network: Network): Violation[] {
   const { mode, name = "default" } = network;
   if (mode !== "container")
     return hasClusterLabels(network) ? [violation("/labels", "only a container network can be internal or have aliases")] : [];
-  if (!usesImage(app)) {
-    // With this feature, the agents run Apache Mesos, which can put a process on a CNI network.
-    const isCni = enableFeatures.includes("pod_isolation") && !name.startsWith("/") && !hasClusterLabels(network);
-    return isCni
-      ? []
-      : [violation("/mode", "only a container with an image can join a network: add an image, or use the mode host")];
-  }
   if (networkIdOf(name, groupOf(app)) === undefined)
-    return [violation("/name", 'must be a name such as "backend" or "/shop/backend", of at most 512 characters')];
+    return [violation("/name", 'must be a name such as "backend", "/shop/backend" or "@team", of at most 512 characters')];
   const problem = labelProblem(network);
   return problem === undefined ? [] : [violation("/labels", problem)];
 }

@@ -191,7 +191,8 @@ function validateForProcesses({ networks, containers }: Pod): Violation[] {
   const needs = (what: string): string =>
     `${what}: containers without images run as plain processes on the agent. Give each container an image. If your agents run Apache Mesos, you can instead start Marathon with --enable_features ${isolation}`;
   networks.forEach(({ mode }, i) => {
-    if (mode !== "host") found.push(violation(`/networks(${i})/mode`, needs(`${mode} is not supported, only host`)));
+    if (mode === "container/bridge")
+      found.push(violation(`/networks(${i})/mode`, needs(`${mode} is not supported, only host and container`)));
   });
   containers.forEach(({ volumeMounts }, i) => {
     volumeMounts.forEach(({ mountPath, readOnly }, j) => {

@@ -28,6 +28,7 @@ const own = catalogue({
     anyFree: "Any that is free",
     policySwitches: {
       container_root: "Root inside unprivileged containers",
+      private_tmp: "Own /tmp, /dev/shm and HOME for commands",
       privileged: "Privileged containers, which give root access to the machines",
       custom_executors: "Custom executors in apps",
     },
@@ -72,6 +73,7 @@ const own = catalogue({
     anyFree: "任何未被占用的值",
     policySwitches: {
       container_root: "在非特权容器内使用 root",
+      private_tmp: "命令使用独立的 /tmp、/dev/shm 和 HOME",
       privileged: "特权容器（可获得机器的 root 权限）",
       custom_executors: "在应用中使用自定义执行器",
     },

@@ -16,7 +16,7 @@ const newTeam: Team = {
   preemptible: false,
   runAs: ["nobody"],
   subgroups: {},
-  policy: { container_root: true },
+  policy: { container_root: true, private_tmp: true },
 };
 
 /** The word for a list that allows nothing, as in `mesolite team set`. */

@@ -38,22 +38,23 @@ export function launchNested(launch: Launch, context: ApiContext): ContainerCall
   if (denial !== undefined) return forbidden(`The container is not allowed: ${denial}`);
   const sandboxDir = nestedSandbox(place.value.sandboxDir, launch.container_id.value);
   const result = launchIn({ ...place.value, parentId: place.value.containerId, sandboxDir }, launch, context);
-  return result.kind === "launchCalled" && isInConfined(context, place.value.containerId)
-    ? { ...result, spec: confinedSpec(result.spec) }
-    : result;
+  const confined = confinedOwner(context, place.value.containerId);
+  return result.kind === "launchCalled" && confined ? { ...result, spec: confinedSpec(result.spec, confined) } : result;
 }
 
-function isInConfined(context: ApiContext, containerId: string): boolean {
+/** Returns the task or executor that a container belongs to, if that is confined. */
+function confinedOwner(context: ApiContext, containerId: string): Parameters<typeof isConfined>[0] | undefined {
   const owner = ownerOfContainer(context, containerId);
-  if (!owner) return false;
-  return owner.spec?.linux?.isConfined ?? isConfined("task" in owner ? owner.task.info : owner.info);
+  if (!owner) return undefined;
+  const { info } = "task" in owner ? owner.task : owner;
+  return (owner.spec?.linux?.isConfined ?? isConfined(info)) ? info : undefined;
 }
 
 /** The master never sees a nested container, so the agent applies the team's policy. Without ACLs, it allows no host access. */
 function policyDenial(launch: Launch, { containerId, framework }: ParentContainer, context: ApiContext): string | undefined {
   const team = teamOf(framework);
   const owner = ownerOfContainer(context, containerId);
-  if (!owner || (team === undefined && !isInConfined(context, containerId))) return undefined;
+  if (!owner || (team === undefined && !confinedOwner(context, containerId))) return undefined;
   const { acls } = context.viewer;
   const found = (team === undefined
     ? appPolicyOf(acls, appOfScope(scopeOf(context.state, owner)) ?? "")

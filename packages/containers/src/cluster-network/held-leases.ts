@@ -1,14 +1,10 @@
 /** The leases of one agent. Reports and releases are repeated until the DNS server has confirmed them. */
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AddressLease, err, type LeaseRequest, type Result } from "@mesolite/base";
-import { type Engine, EngineError } from "../engine.ts";
+import { type AddressLease, err, type LeaseRequest, ok, type Result } from "@mesolite/base";
+import { mapPorts, type PortMapping, unmapPorts, unmountNamespace } from "@mesolite/host-network";
 import { acquireLease, listLeases, releaseLease, reportStarted } from "./lease-client.ts";
-import { unmapPodmanPorts } from "./podman-interface.ts";
-
-/** The Docker label of a container that was created with a lease. Its value is the container ID. */
-export const leaseLabel = "mesolite.lease";
 
 const retryIntervalMs = 3_000;
 /** Without a failure, reconciliation only removes the files of containers that are gone. */
@@ -16,15 +12,17 @@ const sweepIntervalMs = 600_000;
 /** An agent that exits after its last container waits this long for the releases. The next agent repeats them. */
 const closeTimeoutMs = 3_000;
 
-interface ListedContainer {
-  readonly Id: string;
-  readonly State: string;
-  readonly Labels: Readonly<Record<string, string>>;
-  readonly NetworkSettings?: { readonly Networks?: object | null };
+/** A container that its engine keeps, also after it has exited. */
+export interface Holder {
+  readonly isRunning: boolean;
+  disconnect(): Promise<void>;
 }
 
+/** Returns one holder or all, by container ID. @throws if the engine does not respond */
+export type FindHolders = (containerId?: string) => Promise<ReadonlyMap<string | undefined, Holder>>;
+
 export class HeldLeases {
-  readonly #engine: Engine;
+  readonly #findHolders: FindHolders;
   readonly #owner: string;
   readonly #root: string;
   readonly #socket: () => string | undefined;
@@ -36,9 +34,9 @@ export class HeldLeases {
   #reconcileAtMs = 0;
   #isReconciling = false;
 
-  /** @param owner the agent's work directory */
-  constructor(engine: Engine, owner: string, socket: () => string | undefined) {
-    this.#engine = engine;
+  /** @param owner a directory of the agent */
+  constructor(owner: string, socket: () => string | undefined, findHolders: FindHolders = async () => new Map()) {
+    this.#findHolders = findHolders;
     this.#owner = owner;
     this.#root = `${owner}/network`;
     this.#socket = socket;
@@ -47,6 +45,19 @@ export class HeldLeases {
   /** The directory stays as long as the engine has the container, because copying from it requires the sources of its mounts. */
   directoryOf(containerId: string): string {
     return `${this.#root}/${containerId}`;
+  }
+
+  /** The file that keeps a network namespace which the agent has created. */
+  namespaceOf(containerId: string): string {
+    return `${this.directoryOf(containerId)}/namespace`;
+  }
+
+  /** Maps host ports for a container that has no engine to do that. They stay until the release. */
+  async mapPorts({ containerId, address }: AddressLease, mappings: readonly PortMapping[]): Promise<Result<unknown>> {
+    if (mappings.length === 0) return ok(undefined);
+    writeFileSync(`${this.directoryOf(containerId)}/has-ports`, "");
+    const mapped = await mapPorts(containerId, address, mappings);
+    return mapped.ok ? mapped : err(`cannot map the container's ports: ${mapped.error}`);
   }
 
   async acquire(socket: string, containerId: string, request: LeaseRequest, signal: AbortSignal): Promise<Result<AddressLease>> {
@@ -76,7 +87,7 @@ export class HeldLeases {
   async #release(containerId: string): Promise<void> {
     await this.#held.get(containerId);
     if (!this.#held.delete(containerId)) return;
-    const isReleased = await this.#list(`${leaseLabel}=${containerId}`)
+    const isReleased = await this.#findHolders(containerId)
       .then((containers) => this.#detach(containerId, containers.get(containerId), true))
       .catch(() => false);
     if (!isReleased) this.#reconcileAtMs = 0;
@@ -107,7 +118,7 @@ export class HeldLeases {
     this.#isReconciling = false;
   }
 
-  /** Returns false if work remains. @throws EngineError */
+  /** Returns false if work remains. */
   async #reconcile(socket: string): Promise<boolean> {
     const leases = await listLeases(socket);
     if (!leases || !this.#timer) return false;
@@ -115,36 +126,22 @@ export class HeldLeases {
     const known = new Set([...leased, ...(await readdir(this.#root).catch(() => []))]);
     const unused = [...known].filter((id) => !this.#held.has(id));
     if (unused.length === 0) return true;
-    const containers = await this.#list(leaseLabel);
+    const containers = await this.#findHolders();
     let isComplete = true;
     for (const id of unused) if (!(await this.#detach(id, containers.get(id), leased.has(id)))) isComplete = false;
     return isComplete;
   }
 
-  /** Returns false if the container still has its lease. @throws EngineError */
-  async #detach(containerId: string, container: ListedContainer | undefined, isLeased: boolean): Promise<boolean> {
-    if (container && ["running", "paused", "restarting"].includes(container.State)) return false;
-    if (!(await unmapPodmanPorts(containerId, this.directoryOf(containerId)))) return false;
-    if (container) await this.#disconnect(container);
+  /** Returns false if the container still has its lease. */
+  async #detach(containerId: string, holder: Holder | undefined, isLeased: boolean): Promise<boolean> {
+    if (holder?.isRunning) return false;
+    const marker = `${this.directoryOf(containerId)}/has-ports`;
+    if (existsSync(marker) && !(await unmapPorts(containerId)).ok) return false;
+    rmSync(marker, { force: true });
+    if (!(await unmountNamespace(this.namespaceOf(containerId)))) return false;
+    if (holder) await holder.disconnect();
     else await rm(this.directoryOf(containerId), { recursive: true, force: true });
     const socket = this.#socket();
     return !isLeased || (socket !== undefined && releaseLease(socket, containerId));
-  }
-
-  /** The engine keeps an exited container for inspection, and `docker start` would give it the same address again. */
-  async #disconnect({ Id, NetworkSettings }: ListedContainer): Promise<void> {
-    for (const name of Object.keys(NetworkSettings?.Networks ?? {})) {
-      const path = `/networks/${encodeURIComponent(name)}/disconnect`;
-      await this.#engine.call({ method: "POST", path, body: { Container: Id, Force: true } }).catch((error: unknown) => {
-        // The engine refuses if the container is being removed. In any case, the bridge stops accepting its MAC address.
-        if (!(error instanceof EngineError) || error.status === undefined) throw error;
-      });
-    }
-  }
-
-  async #list(label: string): Promise<ReadonlyMap<string | undefined, ListedContainer>> {
-    const query = { all: "1", filters: JSON.stringify({ label: [label] }) };
-    const listed = await this.#engine.call<readonly ListedContainer[]>({ method: "GET", path: "/containers/json", query });
-    return new Map(listed.map((container) => [container.Labels[leaseLabel], container]));
   }
 }

@@ -3,8 +3,8 @@ import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AddressLease, err, type LeaseRequest, ok, type Result } from "@mesolite/base";
-import { within } from "../../deadline.ts";
-import { networkErrorText } from "../../probe/network-error.ts";
+import { within } from "../deadline.ts";
+import { networkErrorText } from "../probe/network-error.ts";
 
 /** The DNS server starts at the same time as the agent, and is restarted within seconds after a crash. */
 const serverStartTimeoutMs = 60_000;
