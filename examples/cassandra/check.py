@@ -1,5 +1,6 @@
 """The health check. It passes if this node responds to a query and has joined the ring with all of its data."""
 import json
+import os
 import re
 import socket
 import struct
@@ -11,8 +12,8 @@ CQL_PORT = 9042
 ONE, ALL = 1, 5
 # This file is on the persistent volume. It exists if the node belongs to a cluster.
 MEMBER = Path("data/member")
-# start.py writes these files: the node's IP address, and what the node is waiting for.
-ADDRESS = Path("address")
+ADDRESS = os.environ["MESOS_CONTAINER_IP"]
+# start.py writes what the node is waiting for to this file.
 WAITING = Path("waiting")
 
 
@@ -46,7 +47,7 @@ if __name__ == "__main__":
     if WAITING.exists():
         sys.exit(WAITING.read_text())
     try:
-        [local] = select(ADDRESS.read_text(), "bootstrapped FROM system.local")
+        [local] = select(ADDRESS, "bootstrapped FROM system.local")
     except OSError as error:
         sys.exit(f"Cassandra does not accept queries: {error}")
     if local["bootstrapped"] != "COMPLETED":

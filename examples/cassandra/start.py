@@ -28,7 +28,7 @@ number = int(env["MARATHON_APP_INSTANCE_NUMBER"])
 domain = ".".join(reversed(env["MARATHON_APP_ID"].split("/"))) + "mesolite.internal"
 # The rack records the instance number in the ring, so that a replacement can find the node that it replaces.
 rack = f"instance-{number}"
-# JMX listens on 127.0.0.1, which the agents of "mesolite up" share.
+# JMX listens on 127.0.0.1, which the nodes share under "mesolite up" without root.
 jmx_port = 7199 + number
 
 
@@ -39,8 +39,8 @@ class NotYet(Exception):
 def main():
     if shutil.which("java") is None:
         sys.exit(f"Java is not installed on {env['HOST']}. Install Java 17 on every agent.")
-    address = retry(lambda: resolve(number), 15)
-    ADDRESS.write_text(address)
+    address = ADDRESS
+    retry(lambda: resolve(number), 15)
     with ExitStack() as stack:
         if not MEMBER.exists() and not Path("data/data").exists():
             # An open port proves that this node has no data. A node that does not respond might have some.

@@ -9,8 +9,15 @@ fail() {
   exit 1
 }
 
-[ -f address ] || fail "The instance's DNS name does not resolve yet."
-health=$(curl -sS --noproxy '*' --max-time 8 "http://$(cat address):9200/_cluster/health?cluster_manager_timeout=2s")
+get() { curl -sS --noproxy '*' --max-time 8 "http://$1:9200/$2"; }
+
+[ -f domain ] || fail "The instance's DNS name does not resolve yet."
+health=$(get "$MESOS_CONTAINER_IP" "_cluster/health?cluster_manager_timeout=2s")
+# A node of an earlier version of this example is on the host network, and cannot reach this one. The update must go on to it.
+[ -f was-green ] || for number in 0 1 2; do
+  node=$(get "$number.$(cat domain)" _nodes/_local/none 2> /dev/null) || continue
+  case $node in *'"network":"team"'*) ;; *'"attributes"'*) exit 0 ;; esac
+done
 case $health in
   *'"status":"green"'*) touch was-green ;;
   *'"status":"yellow"'*) [ -f was-green ] || fail "Waiting for the replicas of all shards (cluster status yellow)." ;;

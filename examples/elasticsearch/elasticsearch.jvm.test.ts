@@ -10,7 +10,7 @@ import {
   wipe,
 } from "../../tests/examples/example-app.ts";
 import { openExampleCluster } from "../../tests/examples/example-cluster.ts";
-import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
+import { expectPrivate } from "../../tests/examples/privacy.ts";
 import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
@@ -20,9 +20,9 @@ test.for([
   { where: "a cluster from init", isLocal: false },
   { where: "one machine", isLocal: true },
 ])("the README's commands work on $where, and the index survives failures", async ({ isLocal }, context) => {
-  need(context, "netns", "zookeeper", "ufw", "maven", "curlAndJq");
+  need(context, "netns", "zookeeper", "ufw", "maven", "curlAndJq", "docker");
   await download("elasticsearch");
-  const cluster = await openExampleCluster("elasticsearch", { isLocal, network: openSearchNetwork() });
+  const cluster = await openExampleCluster("elasticsearch", { isLocal, hasEngine: true });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   const app = `${cluster.group}/elasticsearch`;
   const get = async (number: number, path: string): Promise<string> => {
@@ -33,7 +33,7 @@ test.for([
   const [deploy = "", search = "", update = ""] = cluster.commands;
   expect(await cluster.type(deploy + search, serverTimeoutMs)).toContain('"title" : "Pride and Prejudice"');
   expect(new Set((await instancesOf(cluster, app)).map(({ host }) => host)).size).toBe(3);
-  await expectBootstrapChecksToPass(cluster);
+  if (!isLocal) await expectPrivate(cluster, app, 9200);
 
   await cluster.crash();
   await waitForState(cluster, app, 0, "serving");

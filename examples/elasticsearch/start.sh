@@ -12,23 +12,23 @@ command -v java > /dev/null || fail "Java is not installed on $HOST. Install Jav
 domain=$(echo "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
 domain=${domain%.}mesolite.internal
 name=$MARATHON_APP_INSTANCE_NUMBER.$domain
-for _ in $(seq 15); do
-  address=$(getent ahosts "$name" | awk 'NR == 1 { print $1 }')
-  [ -z "$address" ] || break
-  sleep 1
-done
-[ -n "$address" ] || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
-echo "$address" > address # For check.sh.
+for _ in $(seq 15); do getent ahosts "$name" > /dev/null && break || sleep 1; done
+getent ahosts "$name" > /dev/null || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
 
-# OpenSearch enforces this limit unless it listens on a loopback address.
-[ "${address%%.*}" = 127 ] || [ "$(ulimit -Hn)" -ge 65535 ] ||
-  fail "OpenSearch needs 65535 open files, but tasks on $HOST can open $(ulimit -Hn). Start the agent with LimitNOFILE=65536 or ulimit -n 65536."
+# OpenSearch refuses to start with a lower limit, unless it lacks the module that reports the limit. A small index needs few files.
+if [ "$(ulimit -Hn)" -lt 65535 ]; then
+  echo "Tasks on $HOST can open only $(ulimit -Hn) files. For large indexes, start the agent with LimitNOFILE=65536." >&2
+  JAVA_OPTS="$JAVA_OPTS --limit-modules=java.se,jdk.unsupported,jdk.net,jdk.localedata,jdk.zipfs"
+fi
+
+echo "$domain" > domain # For check.sh.
 
 home=$(echo "$PWD"/opensearch-*/)
 cat > "$home/config/opensearch.yml" << END
 cluster.name: $domain
 node.name: node-$MARATHON_APP_INSTANCE_NUMBER
-network.host: $address
+node.attr.network: team
+network.host: $MESOS_CONTAINER_IP
 http.port: 9200
 transport.port: 9300
 discovery.seed_hosts: [0.$domain, 1.$domain, 2.$domain]

@@ -11,7 +11,7 @@ get() { curl -sSf --noproxy '*' --max-time 8 "http://$1"; }
 
 [ -f instance.env ] || fail "The instance's DNS name does not resolve yet."
 . ./instance.env
-own=$address:$PORT_HTTP
+own=$MESOS_CONTAINER_IP:$PORT_HTTP
 
 case $1 in
   namenode)

@@ -1,6 +1,5 @@
 import { afterAll, expect, test } from "vitest";
 import {
-  instanceOf,
   instancesOf,
   serverTimeoutMs,
   waitFor,
@@ -9,6 +8,7 @@ import {
   wipe,
 } from "../../tests/examples/example-app.ts";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
+import { expectPrivate } from "../../tests/examples/privacy.ts";
 import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
@@ -19,14 +19,16 @@ let cluster: ExampleCluster | undefined;
 afterAll(() => cluster?.close());
 
 test("a MapReduce job counts words, and its output survives the replacement of each data node", async (context) => {
-  need(context, "netns", "zookeeper", "ufw", "maven");
+  need(context, "netns", "zookeeper", "ufw", "maven", "docker");
   await download("hadoop");
-  const opened = (cluster = await openExampleCluster("hadoop"));
+  const opened = (cluster = await openExampleCluster("hadoop", { hasEngine: true }));
   const output = await cluster.type(cluster.commands.join(""), 2 * serverTimeoutMs);
   const words = await cluster.type(`cat README.md *.sh | tr -s ' \\t\\r\\f' '\\n' | grep -cx the`);
   const count = new RegExp(`^the\\t${Number(words)}$`, "m");
   expect(output).toMatch(count);
   expect(new Set((await instancesOf(cluster, dataNodes)).map(({ host }) => host)).size).toBe(2);
+  await expectPrivate(cluster, nameNode, 8020);
+  await expectPrivate(cluster, dataNodes, 9866);
 
   await wipe(cluster, dataNodes, 0);
   await waitForState(cluster, dataNodes, 0, "serving");
@@ -46,8 +48,7 @@ test("a MapReduce job counts words, and its output survives the replacement of e
 
 /** Returns the number of blocks on each data node that the name node considers live. */
 async function blockCounts(opened: ExampleCluster): Promise<readonly number[]> {
-  const { ipAddress, ports } = await instanceOf(opened, nameNode, 0);
-  const url = `http://${ipAddress}:${ports[1]?.hostPort}/jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::LiveNodes`;
+  const url = "http://namenode:9870/jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::LiveNodes";
   return Array.from(
     (await opened.type(`mesolite exec /data/hadoop/client -- curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g),
     ([, blocks]) => Number(blocks),

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs one Hadoop server as a Marathon task: start.sh namenode|datanode|resourcemanager|nodemanager
-# Each server listens on the task's ports. It reaches the name node and the resource manager at their virtual IPs.
+# Each server listens on its usual ports at the task's address. It reaches the name node and the resource manager by name.
 set -eu
 
 fail() {
@@ -13,15 +13,11 @@ command -v java > /dev/null || fail "Java is not installed on $HOST. Install Jav
 # The group /hadoop has the domain hadoop.mesolite.internal.
 domain=$(dirname "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
 domain=${domain%.}mesolite.internal
-# Listen on the address in the instance's DNS record. On many machines, the host name resolves to a loopback address.
+address=$MESOS_CONTAINER_IP
 name=$MARATHON_APP_INSTANCE_NUMBER.$(basename "$MARATHON_APP_ID").$domain
-for _ in $(seq 15); do
-  address=$(getent ahosts "$name" | awk 'NR == 1 { print $1 }')
-  [ -z "$address" ] || break
-  sleep 1
-done
-[ -n "$address" ] || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
-echo "address=$address domain=$domain" > instance.env # For check.sh.
+for _ in $(seq 15); do getent ahosts "$name" > /dev/null && break || sleep 1; done
+getent ahosts "$name" > /dev/null || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
+echo "domain=$domain" > instance.env # For check.sh.
 
 export CLASSPATH=".:$PWD/hadoop/*"
 # Keep temporary files in the sandbox, so that they are removed with the task.
@@ -34,8 +30,8 @@ log4j.appender.stderr.target=System.err
 log4j.appender.stderr.layout=org.apache.log4j.EnhancedPatternLayout
 log4j.appender.stderr.layout.ConversionPattern=%d{ISO8601} %p %c{1}: %m %throwable{1}%n
 END
-# Some settings are read only from files. Clients use the address that a data node reports, because the name node sees only
-# the source address of a connection to its virtual IP.
+# Some settings are read only from files. Clients use the address that a data node reports, because on loopback
+# all its connections come from 127.0.0.1.
 property() { echo "<configuration><property><name>$1</name><value>$2</value></property></configuration>"; }
 property dfs.client.use.datanode.hostname true > hdfs-site.xml
 property yarn.scheduler.minimum-allocation-mb 128 > yarn-site.xml

@@ -1,7 +1,6 @@
 /** Runs the README's sections in order, on one cluster from init. */
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
-import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
 import { download } from "../../tests/examples/readme.ts";
 import { installSpark } from "../../tests/jvm/spark.ts";
 import { need } from "../../tests/support/needs.ts";
@@ -19,7 +18,7 @@ let hasServers = false;
 beforeEach(async (context) => {
   need(context, "netns", "zookeeper", "ufw", "maven", "mpi", "jdk", "pip", "cgroups");
   installSpark();
-  cluster = await (opened ??= openExampleCluster("together", { network: openSearchNetwork() }));
+  cluster = await (opened ??= openExampleCluster("together"));
   [servers = "", giveWay = "", benefit = "", isolation = "", cleanup = ""] = cluster.commands;
 }, 1_800_000);
 
@@ -36,7 +35,7 @@ test("the three servers start on one cluster", async (context) => {
   await download("elasticsearch", "hadoop", "cassandra");
   await cluster.type(servers, 1_700_000);
   hasServers = true;
-  await expectBootstrapChecksToPass(cluster);
+  expect(await cluster.type("mesolite networks")).toContain("/data/default");
 });
 
 test("a Spark job gives way to an MPI gang, and finishes afterwards", async () => {

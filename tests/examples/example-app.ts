@@ -53,10 +53,9 @@ export async function signalServer(
   port: number,
   signal: "STOP" | "CONT",
 ): Promise<void> {
-  const machine = cluster.agents.find(({ ip }) => ip === instance.ipAddress) ?? cluster.laptop;
-  const sockets = `ss -Hltnp src ${instance.ipAddress}:${port}`;
-  const shell = machine.start(`kill -${signal} "$(${sockets} | sed 's/.*pid=\\([0-9]*\\).*/\\1/')"`);
-  if ((await shell.exited()) !== 0) throw new Error(`Cannot send SIG${signal} to ${instance.id}: ${shell.output()}`);
+  const [pid] =
+    /(?<=pid=)\d+/.exec(await cluster.type(`mesolite exec ${instance.id} -- ss -Hltnp src ${instance.ipAddress}:${port}`)) ?? [];
+  await cluster.type(`mesolite exec ${instance.id} -- sh -c 'kill -${signal} ${pid}'`);
 }
 
 /**

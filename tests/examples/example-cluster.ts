@@ -35,8 +35,10 @@ export interface ExampleClusterOptions {
   readonly isLocal?: boolean;
   /** With `isLocal`, starts the daemons in place of `mesolite up`. */
   readonly startLocal?: (machine: Machine) => Promise<readonly Program[]>;
-  /** The first three bytes of the machines' addresses. */
-  readonly network?: string | undefined;
+  /** Whether the first machine has a Docker Engine. */
+  readonly hasEngine?: boolean;
+  /** The released commit whose command writes the example. */
+  readonly writtenBy?: string;
   /** Whether the firewalls let the laptop connect to tasks. */
   readonly reachesTasks?: boolean;
 }
@@ -50,7 +52,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
   const machines = await openTestMachines({
     directory: scratch.path,
     names: [...servers, "laptop"],
-    network: options.network,
+    releases: options.writtenBy ? [options.writtenBy] : [],
     mounts: { laptop: downloadsOn("laptop") },
   });
   const close = (): Promise<void> => machines.close().finally(() => scratch.remove());
@@ -62,8 +64,12 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     }
     await laptop.install();
     const agents = servers.map((name) => machines.byName[name]);
-    const { curlMaster, ...daemons } = await (options.isLocal ? startOnLaptop(laptop, options) : initAndJoin(agents, laptop));
+    const { curlMaster, ...daemons } = await (options.isLocal
+      ? startOnLaptop(laptop, options)
+      : initAndJoin(agents, laptop, options));
+    if (options.writtenBy) await laptop.install(options.writtenBy);
     await laptop.run(`mesolite example ${example}`);
+    if (options.writtenBy) await laptop.install();
     return {
       ...daemons,
       laptop,
@@ -80,7 +86,11 @@ export async function openExampleCluster(example: string, options: ExampleCluste
   }
 }
 
-async function initAndJoin(agents: readonly TestMachine[], laptop: TestMachine): Promise<Daemons> {
+async function initAndJoin(
+  agents: readonly TestMachine[],
+  laptop: TestMachine,
+  { hasEngine }: ExampleClusterOptions,
+): Promise<Daemons> {
   const [first, ...others] = agents as [TestMachine, ...TestMachine[]];
   for (const machine of agents) {
     machine.resources = "cpus:4;mem:6144;disk:16384";
@@ -88,6 +98,7 @@ async function initAndJoin(agents: readonly TestMachine[], laptop: TestMachine):
     await machine.run("ip route add default dev eth0");
     await enableFirewall(machine, laptop.ip);
   }
+  if (hasEngine) await first.startEngine();
   const { masterToken, login, password } = parseInitOutput(await first.setUp("init"));
   for (const machine of others) await machine.setUp(`join ${masterToken}`);
   await first.run("mesolite team add data --guarantee cpus=8 --limit cpus=32 --preemptible");

@@ -1,4 +1,5 @@
 // The table of actions. Add a row for each new thing that a user can do to a project.
+import { releaseBesideCarelessTeam } from "./careless-team.ts";
 import { edits } from "./edits.ts";
 import * as faults from "./faults.ts";
 import * as operations from "./operations.ts";
@@ -33,6 +34,7 @@ export const actions: Readonly<Record<string, Action>> = {
   "drop-service": releases.dropServiceAndReturn,
   "ctrl-c": releases.pressCtrlC,
   "fault-in-release": releases.releaseDuringFault,
+  "careless-team": releaseBesideCarelessTeam,
   restart: operations.restart,
   scale: operations.scaleAndReturn,
   "set-secret": operations.setSecret,

@@ -17,6 +17,8 @@ export type Deployer = (typeof deployers)[number];
 export type SoakMachines = TestMachines<"laptop" | "master" | "agent">;
 
 export const team = "team";
+/** The deployer of the team `careless`. */
+export const carelessUser = "carl";
 export const registry = `${testNetwork}.11:5000`;
 export const boxImage = `${registry}/box:1`;
 export const hostPath = "/var/lib/shared";
@@ -48,19 +50,22 @@ export async function startCluster({ byName }: SoakMachines, release: string | u
   await Promise.all([laptop, master, agent].map((machine) => provision(machine, release)));
   const [welcome] = await Promise.all([master.setUp("init"), startRegistry(laptop)]);
   const { agentToken, login } = parseInitOutput(welcome);
-  await master.run(`mesolite team add ${team} --host-path ${hostPath}`);
+  await master.run(`mesolite team add ${team} --host-path ${hostPath}; mesolite team add careless --limit disk=200MB`);
   const addDeployers = async (): Promise<void> => {
-    for (const name of deployers) {
+    for (const name of [carelessUser, ...deployers]) {
       const { password } = await master.json<{ password: string }>(
-        `mesolite user add ${name} --role deployer --group /${team} --json`,
+        `mesolite user add ${name} --role deployer --group /${name === carelessUser ? "careless" : team} --json`,
       );
       const lines = `echo ${password} | ${login} --name ${name} --principal ${name} --password-stdin`;
       await eventually(`${name} logs in`, () => laptop.run(lines), waitMs);
-      laptop.write(".netrc", `machine ${master.ip} login ${name} password ${password}\n`);
+      laptop.write(
+        name === carelessUser ? "careless.netrc" : ".netrc",
+        `machine ${master.ip} login ${name} password ${password}\n`,
+      );
     }
   };
   await Promise.all([agent.setUp(`join ${agentToken}`), addDeployers()]);
-  await master.run(`mesolite config set backup.repository=${backupPath} backup.schedule=off`);
+  await master.run(`mesolite config set backup.repository=${backupPath} backup.schedule=off agent.cgroups_pids_limit=500`);
   // The commands for the tested project must not confuse its service `db` with this one.
   laptop.write("neighbour/compose.yaml", `services: { db: { image: "${boxImage}" } }`);
   await laptop.run("cd neighbour; mesolite apply");
