@@ -8,8 +8,11 @@
 // `sending` and `receiving` use a 100 Mbit/s link, with one connection for the modest task and sixteen for the greedy one. The
 // result is the percentage of the modest task's 80 Mbit/s share.
 //
+// `pgbench` runs on a machine from `init` with 2 GB, beside a team that saturates the CPUs and leaks memory. The baseline is the same
+// database alone. It is limited to its reservation in both cases.
+//
 //   node bench/neighbours.mjs [--full] [CASE ...]     only cases whose name contains one of the words
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -17,6 +20,7 @@ import { Scheduler, task } from "../dist/sdk.js";
 import { line, median, runDirectly, sized } from "./measure.mjs";
 import { onLink, whyNoLink } from "./neighbours/link.mjs";
 import { smallMachine, whyNoSmallMachine } from "./neighbours/small-machine.mjs";
+import { runRoundInSandbox, sandboxObstacle } from "./peers/sandbox.mjs";
 import { eventually, freePorts, getJson, startMasterAndAgent } from "./real-cluster.mjs";
 
 const machine = { memoryMiB: 1200, processes: 500, diskMiB: 300 };
@@ -67,8 +71,18 @@ export async function* run({ full, words = [] }) {
       ...(wasKilled.length > 0 && { killed: wasKilled }),
     };
   }
+  if (isWanted("pgbench")) yield* besideCarelessTeam(full ? 5 : 3, sized(30, 2));
   const directions = Object.entries(linkMarks).filter(([direction]) => isWanted(direction));
   if (directions.length > 0) yield* overLink(directions, rounds, sized(full ? 6000 : 3000, 1000));
+}
+
+async function* besideCarelessTeam(rounds, seconds) {
+  const obstacle = sandboxObstacle() ?? (existsSync("/usr/lib/postgresql") ? undefined : "PostgreSQL is not installed");
+  if (obstacle) return console.error(`neighbours: pgbench is not measured, because ${obstacle}`);
+  const results = await runRoundInSandbox("neighbours/database.mjs", rounds, seconds);
+  const [figures, floors] = ["beside", "alone"].map((key) => results.map((result) => result[key]));
+  const roundsOutOfMemory = results.filter(({ hasRunOut }) => hasRunOut).length;
+  yield { ...line({ name: "pgbench", unit: "1/s", rounds, mark: 0.8, markOf: "ratio", figures, floors }), roundsOutOfMemory };
 }
 
 async function* overLink(directions, rounds, windowMs) {

@@ -1,4 +1,4 @@
-// The cluster network: throughput against a bare WireGuard link, container starts against Docker's bridge, and the cost of one change
+// The cluster network: throughput against a bare WireGuard link, container starts against Docker's bridge, command starts against those, and the cost of one change
 // among 10,000 instances against that among 100. The argument `containers` or `changes` selects one part.
 import { spawnSync } from "node:child_process";
 import { line, runDirectly, sized } from "./measure.mjs";
@@ -16,6 +16,7 @@ export async function* run({ full, words = [] }) {
     yield compared("throughput", "Mbit/s", 0.9, all("mbits"), all("bareMbits"));
     yield compared("throughput, against a tuned link", "Mbit/s", undefined, all("mbits"), all("tunedMbits"));
     yield compared("container starts", "ms", 1.1, all("startMs"), all("bridgeStartMs"));
+    yield compared("command starts", "ms", 0.5, all("commandStartMs"), all("startMs"));
     yield compared("container starts, against a host port", "ms", undefined, all("startMs"), all("mappedStartMs"));
   }
   if (words.includes("containers")) return;

@@ -28,18 +28,24 @@ async function throughputMbits(prefix, host) {
   return JSON.parse(await sh(`${prefix} iperf3 --json --time 5 --client ${host}`)).end.sum_received.bits_per_second / 1e6;
 }
 
-async function deploy(id, machine, instances, { portMappings = [], ...fields }) {
+async function deploy(id, machine, instances, { portMappings = [], hasImage = true, ...fields }) {
   const { portDefinitions: _, container, ...app } = containerApp(image, instances);
   const constraints = [["hostname", "IS", ips[machine]]];
   const startMs = performance.now();
-  await api("/v2/apps", { ...app, id, constraints, container: { ...container, portMappings }, ...fields });
+  await api("/v2/apps", {
+    ...app,
+    id,
+    constraints,
+    container: { ...(hasImage ? container : { type: "MESOS" }), portMappings },
+    ...fields,
+  });
   await until(async () => (await api(`/v2/apps${id}`)).app.tasksRunning === instances);
   return performance.now() - startMs;
 }
 
-async function startMs(network, portMappings) {
+async function startMs(network, portMappings, fields) {
   await sleep(2_000);
-  const durationMs = await deploy("/many", 0, Number(count), { networks: [network], portMappings });
+  const durationMs = await deploy("/many", 0, Number(count), { networks: [network], portMappings, ...fields });
   await api("/v2/apps/many?force=true", undefined, "DELETE");
   await until(async () => (await sh("docker ps --quiet")).trim() === client && (await api("/v2/deployments")).length === 0);
   return durationMs;
@@ -65,6 +71,7 @@ await enlargeReceiveBuffer({ run: (...words) => sh(`nsenter --net=/run/netns/bar
 for (const result of results) result.tunedMbits = await throughputMbits("nsenter --net=/run/netns/bare1", "10.79.0.2");
 for (const result of results) {
   result.startMs = await startMs(network);
+  result.commandStartMs = await startMs(network, [], { hasImage: false });
   result.bridgeStartMs = await startMs({ mode: "container/bridge" });
   result.mappedStartMs = await startMs({ mode: "container/bridge" }, [{ containerPort: 80, hostPort: 0 }]);
 }

@@ -77,7 +77,7 @@ export const networkModes = ["container", "container/bridge", "host"] as const;
 
 export const networkDescriptions = {
   mode: "The network mode. `host` shares the agent's network. `container/bridge` uses a bridge with port mappings. `container` joins the network that is specified in `name`.",
-  name: "The network to join if `mode` is `container`. On a cluster network, `backend` belongs to the group of the definition, and `/shop/backend` is absolute.",
+  name: "The network to join if `mode` is `container`. On a cluster network, `backend` belongs to the group of the definition, `/shop/backend` is absolute, and `@team` is the default network of the top-level group.",
   labels:
     "Labels that are passed to the network provider. On a cluster network, `mesolite.aliases` lists further DNS names, separated by commas. With `mesolite.internal` set to `true` on all its networks, a task reaches nothing outside them.",
 } as const;
@@ -85,7 +85,7 @@ export const networkDescriptions = {
 export const network = object(
   {
     mode: enumOf(networkModes, networkDescriptions.mode, anyCase).lateDefault("container"),
-    name: string(networkDescriptions.name, { pattern: /^[a-z0-9]([-a-z0-9_]{0,61}[a-z0-9])?$|^(\/\w[\w.-]*)+$/ })
+    name: string(networkDescriptions.name, { pattern: /^[a-z0-9]([-a-z0-9_]{0,61}[a-z0-9])?$|^(\/\w[\w.-]*)+$|^@team$/ })
       .max(512)
       .optional("`--default_network_name`, or else `default`"),
     labels: labels(networkDescriptions.labels).optional(),

@@ -19,6 +19,8 @@ export const vipDomain = "l4lb.thisdcos.directory";
 
 /** The timing and limits of the watch protocol, on which Marathon and the watchers must agree. */
 export const watchProtocol = {
+  /** Increases with each release that adds a feature which the daemons of earlier releases would ignore unsafely. */
+  level: 1,
   heartbeatIntervalMs: 1_000,
   /** A watcher reconnects after this long without data. */
   idleTimeoutMs: 4_000,
@@ -250,6 +252,7 @@ export const serviceWatcherSchema = object(
     minPort: integer("The lowest port that a proxy may open, if it is unprivileged.").optional(),
     adminHost: string("The address that `adminPort` is bound to, such as `127.0.0.1` or `0.0.0.0`.").optional(),
     adminPort: integer("The port of a DNS server's HTTP API, or the admin port of a proxy.").optional(),
+    level: integer("Tells the releases of Mesolite's daemons apart during an upgrade. Absent for 0.4.0 and earlier.").optional(),
   },
   "A DNS server or proxy that follows the services.",
 ).named("ServiceWatcher");

@@ -5,6 +5,7 @@ import { type Acls, parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import type { MarathonConfig, ProbeEffect } from "../src/index.ts";
 import { agents, FakeCluster, type FakeTask, portsOfTask } from "./fake-cluster.ts";
+import { NetworkedApps, on } from "./networked-apps.ts";
 import { allow } from "./teams.ts";
 
 const network: MachineNetwork = {
@@ -355,4 +356,16 @@ it.each([
   const c = clusterOf({ network: { ...network, isolation } });
   c.http("POST", "/v2/apps", { ...app("/shop/web", [on("a", { "mesolite.internal": internal })]), instances: 0 });
   expect(serviceOf(c).addresses).toMatchObject([{ allPorts: true, isolated }]);
+});
+
+it("a command with a volume gets numbers and host names when it joins its team's network", () => {
+  const { c } = new NetworkedApps();
+  const container = { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 1 } }] };
+  const app = { id: "/data/store/db", cmd: "run", cpus: 0.1, mem: 32, instances: 2, container };
+  c.http("POST", "/v2/apps", app);
+  c.advance(20_000);
+  expect(c.http("PUT", "/v2/apps/data/store/db", { ...app, networks: [on("@team")] }).status).toBe(200);
+  c.advance(60_000);
+  const containers = c.running(app.id).map(({ info }) => [info.container.hostname, info.container.network_infos[0].name]);
+  expect(containers.sort()).toEqual([0, 1].map((number) => [`${number}.db.store.data.mesolite.internal`, "/data/default"]));
 });

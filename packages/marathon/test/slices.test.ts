@@ -51,6 +51,15 @@ describe("a change to very many apps", () => {
     expect(c.marathon.state.unsettledApps.size).toBe(0);
   });
 
+  it("lets the principals that wait behind it take turns", () => {
+    const c = new FakeCluster(agents(0)).start();
+    c.dispatch(request("large", "PUT", "/v2/groups/g", group(many)));
+    for (const id of ["a1", "a2", "a3", "b1", "b2"])
+      c.dispatch({ ...request(id, "POST", "/v2/apps", sleepApp(`/${id}`, 0)), principal: id[0] });
+    while (c.fireDue());
+    expect(c.answered).toEqual(["large", "a1", "b1", "a2", "b2", "a3"]);
+  });
+
   it("leaves nothing behind when Marathon crashes partway through", () => {
     const c = new FakeCluster(agents(0)).start();
     c.dispatch(request("r", "PUT", "/v2/groups/g", group(many)));

@@ -29,6 +29,7 @@ import { SafeAutoscaling } from "./invariants/safe-autoscaling.ts";
 import { checkRevocableOffers } from "./invariants/revocable-resources.ts";
 import { checkRoleLimits } from "./invariants/role-limits.ts";
 import { AutomaticRollbacks, PausedCanaries } from "./invariants/rollout-invariants.ts";
+import { checkStoredTotals } from "./invariants/stored-totals.ts";
 import { StoredUpdates } from "./invariants/stored-updates.ts";
 import { checkMachine, checkOnce, checkResources, type Free, UpdateHistory } from "./invariants/tasks-and-resources.ts";
 import type { AgentNode } from "./nodes/agent-node.ts";
@@ -133,6 +134,7 @@ export class InvariantWatch {
     const known = this.#offerIds.get(node) ?? new Set();
     checkRoleLimits(master.state, known);
     checkOfferBans(master.state, known);
+    checkStoredTotals(master.state);
     this.#offerIds.set(node, new Set(master.state.offers.keys()));
   }
 

@@ -19,6 +19,6 @@ void test("a task killed by a system-wide OOM is not reported as exceeding its o
   await eventually("the file is written", () => (container.pids().some(sleeps) ? true : undefined));
   writeFileSync("/proc/sysrq-trigger", "f");
   const message = await failureOf("/victim");
-  match(message, /signal|Killed/i);
+  match(message, /^The machine ran out of memory/);
   doesNotMatch(message, /Memory limit/);
 });

@@ -1,5 +1,5 @@
-import { doesNotMatch, match, ok } from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { doesNotMatch, equal, match, ok } from "node:assert/strict";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { cgroupVersion, eventually, run } from "../machine.mjs";
 import { addAddress, disableClassicUnits, slowFlags } from "../managed.mjs";
@@ -15,7 +15,27 @@ function weightOf(pid) {
   return Math.max(...files.filter(existsSync).map((path) => Number(readFileSync(path, "utf8")) / unit));
 }
 
-void test("the daemons of init have CPU and disk priority, which a task does not inherit", async (t) => {
+/** The database is the largest process, and the leak consists of many small ones. */
+async function expectLeakToDieFirst() {
+  const fill = (bytes) => `open Z, "/dev/zero"; read Z, $data, ${bytes}; sleep`;
+  const apps = [
+    { id: "db", cmd: `exec perl -e '${fill(500e6)}'`, mem: 512 },
+    {
+      id: "leak",
+      cmd: `perl -e 'for (1 .. 100) { unless (fork) { ${fill(50e6)} } sleep 1 } sleep'`,
+      mem: 32,
+      dependencies: ["/memory/db"],
+    },
+  ].map((app) => ({ ...app, cpus: 0.1, resourceLimits: { mem: "unlimited" } }));
+  writeFileSync("/run/memory.json", JSON.stringify({ id: "/memory", apps }));
+  run("mesolite", "apply", "--no-wait", "/run/memory.json");
+  const history = (name) => run("mesolite", "history", `/memory/${name}`);
+  await eventually("the leak is killed", () => /furthest above its reservation/.exec(history("leak")) ?? undefined);
+  doesNotMatch(history("db"), /memory,|failed/i);
+  run("mesolite", "remove", "--recursive", "--force", "--yes", "/memory");
+}
+
+void test("the daemons of init have priority over tasks, and a task within its reservation over a leak", async (t) => {
   addAddress(t);
   disableClassicUnits(t);
   run("mesolite", "init", "--", ...slowFlags);
@@ -24,11 +44,13 @@ void test("the daemons of init have CPU and disk priority, which a task does not
       const pid = run("systemctl", "show", "--value", "--property=MainPID", unit).trim();
       await eventually(`${unit} has disk priority`, () => run("ionice", "-p", pid).startsWith("realtime") || undefined);
       ok(weightOf(pid) >= 10, `${unit} has the weight ${weightOf(pid)}`);
+      equal(readFileSync(`/proc/${pid}/oom_score_adj`, "utf8"), "-900\n", unit);
     }
     const ofTask = run("mesolite", "run", "--cpus=0.1", "--", "sh", "-c", "ionice; cat /proc/self/cgroup");
     match(ofTask, /^none/);
     match(ofTask, cgroupVersion === 2 ? /^0::\/mesos\//m : /:cpu,cpuacct:\/mesos\//);
     doesNotMatch(run("journalctl", "--boot", "--unit=mesolite"), /priority over tasks/);
+    await expectLeakToDieFirst();
   } finally {
     run("mesolite", "leave", "--force", "--yes");
   }

@@ -181,7 +181,7 @@ describe("the container of a Docker task", () => {
       [{ linux_info: { ipc_mode: "SHARE_PARENT", shm_size: 64 } }, "set ipc_mode to PRIVATE", "set ipc_mode to PRIVATE"],
       [{ linux_info: { seccomp: { profile_name: "p" } } }, "seccomp", "security-opt"],
       [{ linux_info: { share_pid_namespace: false } }, "pid namespace", ""],
-      [{ network_infos: [{ name: "blue" }] }, "joins a network", ""],
+      [{ network_infos: [{ name: "mesos-bridge" }] }, "requires an image", ""],
       [{ hostname: "h" }, "hostname", ""],
       [{ volumes: [{ mode: "RO", container_path: "data", host_path: "/srv" }] }, "read-only", ""],
       [{ tty_info: {} }, "", ""],

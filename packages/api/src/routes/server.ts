@@ -81,6 +81,7 @@ export const serverHandledOperations = {
       daemonAddresses: array(string(), "The `ADDRESS:PORT` of each reserved port that is reserved only there.").optional(),
       adminHost: optionalText("The address that `adminPort` is bound to."),
       adminPort: integer("The watcher's HTTP port without authentication, which `mesolite doctor` checks.").optional(),
+      level: integer("Sent by Mesolite's own daemons, to tell their releases apart.").optional(),
     },
     responses: {
       200: {

@@ -62,3 +62,11 @@ test("after the loss of the leases, only addresses that the agent does not repor
   for (const nowMs of [200_000, 300_000]) view.leases.tick(nowMs, true);
   expect(view.grant("new").value.address).toBe("10.89.1.4");
 });
+
+test("one team cannot take the last addresses", () => {
+  const view = machineView(machineNetwork(1, { prefixLength: 26 })).subscribe([1, 2]);
+  const granted = (team: string) => Array.from({ length: 60 }, (_, i) => view.grant(`${team}${i}`, [`/${team}/default`]));
+  const [shop, blog] = [granted("shop"), granted("blog")];
+  expect([shop, blog].map((leases) => leases.filter(({ ok }) => ok).length)).toEqual([54, 6]);
+  expect(shop.at(-1).error.message).toContain("kept for teams other than shop");
+});

@@ -54,11 +54,12 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
     return err(`daemonAddresses: expected at most ${watchProtocol.maxReservedPorts} addresses with ports`);
   if (groups.length > maxGroups || groups.some((group) => !/^[\x21-\x7e]{1,63}$/.test(group)))
     return err(`groups: expected at most ${maxGroups} names of proxy groups`);
-  const ports: { port?: number; httpsPort?: number; adminPort?: number; minPort?: number } = {};
-  for (const name of ["port", "httpsPort", "adminPort", "minPort"] as const) {
+  const ports: { port?: number; httpsPort?: number; adminPort?: number; minPort?: number; level?: number } = {};
+  for (const name of ["port", "httpsPort", "adminPort", "minPort", "level"] as const) {
     const text = query.get(name);
     if (text === null) continue;
-    if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) return err(`${name}: expected a port number`);
+    if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+      return err(`${name}: expected ${name === "level" ? "a number" : "a port number"}`);
     ports[name] = Number(text);
   }
   const reservedPorts = portNumbers.convert(query.getAll("reservedPorts"));

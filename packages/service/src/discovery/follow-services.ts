@@ -173,7 +173,11 @@ class Follower implements ServiceFollower {
     let receivedRevision = 0;
     let appliedRevision = 0;
 
-    const request = { watcher: { ...watcher, id: this.#id }, idleTimeoutMs: watchProtocol.idleTimeoutMs, signal };
+    const request = {
+      watcher: { ...watcher, id: this.#id, level: watchProtocol.level },
+      idleTimeoutMs: watchProtocol.idleTimeoutMs,
+      signal,
+    };
     for await (const event of marathon.watchServices({ ...request, backoff: this.#backoff })) {
       this.lastContactMs = Date.now();
       if (watcher.reservedPorts?.join() !== request.watcher.reservedPorts?.join())

@@ -12,12 +12,13 @@ export class AddressLeases {
   }
 
   /** Returns undefined if the container joins no network. Leases are on disk, so a repeated launch gets the same address. */
-  acquire({ containerId, docker }: ContainerSpec): ContainerNetwork | undefined {
-    if (docker?.networks && !this.#leases.has(containerId)) {
+  acquire({ containerId, docker, network }: ContainerSpec): ContainerNetwork | undefined {
+    const { networks } = network ?? docker ?? {};
+    if (networks && !this.#leases.has(containerId)) {
       const taken = new Set([...this.#leases.values()].flatMap(({ ipAddresses }) => ipAddresses));
       const all = Array.from({ length: 250 }, (_, i) => `10.64.${this.#machineIndex}.${i + 3}`);
       const free = all.find((address) => !taken.has(address));
-      const joined = docker.networks.map(({ name, id, labels }) => ({ name, id: must(id, "the ID of a network"), labels }));
+      const joined = networks.map(({ name, id, labels }) => ({ name, id: must(id, "the ID of a network"), labels }));
       this.#leases.set(containerId, { ipAddresses: [must(free, "a free address")], labels: [], joined });
     }
     return this.of(containerId);

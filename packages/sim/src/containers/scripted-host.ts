@@ -25,7 +25,7 @@ interface Container {
 }
 
 /** A running task, in its own container or in an executor. */
-export type RunningTask = Pick<ContainerSpec, "taskId" | "frameworkId" | "environment" | "docker">;
+export type RunningTask = Pick<ContainerSpec, "taskId" | "frameworkId" | "environment" | "docker" | "network">;
 
 /** A simulated program that runs in a container instead of a script. */
 export interface Program {

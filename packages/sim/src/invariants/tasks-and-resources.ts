@@ -164,12 +164,13 @@ export function checkOnce(
   const machineOf = new Map<string, string>();
   for (const { name, alive } of machines) {
     const taskOn = new Map<string, string>();
-    for (const { taskId, frameworkId, environment, docker } of alive) {
+    for (const { taskId, frameworkId, environment, docker, network } of alive) {
       const elsewhere = machineOf.get(taskId);
       if (elsewhere !== undefined) throw usedTwice(`task ${taskId}`, elsewhere, name);
       machineOf.set(taskId, name);
       // On the cluster network, PORT0 can be a port of the container's own address.
-      const port = docker?.networks ? docker.portMappings[0]?.hostPort.toString() : environment["PORT0"];
+      const joining = network ?? docker;
+      const port = joining?.networks ? joining.portMappings[0]?.hostPort.toString() : environment["PORT0"];
       if (port === undefined || removed.has(frameworkId)) continue;
       const other = taskOn.get(port);
       if (other !== undefined) throw usedTwice(`port ${port} of ${name}`, other, taskId);

@@ -30,12 +30,15 @@ const choices: readonly Readonly<Record<string, string>>[] = [
   { back: "/team/shop/back", [grantedNetwork]: grantedNetwork },
 ];
 
-/** Moves an app, an app with a volume or a pod to other networks, or restarts an app that stays on `grantedNetwork`. */
+/** Moves an app, an app with a volume, a command or a pod to other networks, or restarts an app that stays on `grantedNetwork`. */
 export function actOnNetworks(random: Random, state: MarathonState | undefined, operator: MarathonOperator): void {
-  const name = random.pick(["web", "db", "pod", "consumer"]);
+  const name = random.pick(["web", "db", "pod", "consumer", "command"]);
   const id = `/team/shop/${name}`;
   if (!state || state.deployments.ofApp(id).length > 0) return;
-  const choice = name === "consumer" ? choices.at(-1)! : random.pick(choices);
+  const choice =
+    name === "consumer"
+      ? choices.at(-1)!
+      : random.pick(name === "command" ? [{ "@team": "/team/default" }, ...choices.slice(1)] : choices);
   const named = Object.keys(choice).map((network) => ({ mode: "container", name: network }));
   const common = { id, user: "app", networks: named.length > 0 ? named : [{ mode: "container/bridge" }] };
   const env = { [networksVariable]: Object.values(choice).join() };
@@ -75,14 +78,15 @@ const pod = {
 };
 
 function appOf(name: string): object {
-  const volumes = name === "db" ? [{ containerPath: "data", mode: "RW", persistent: { size: 10 } }] : [];
+  const runtime = name === "command" ? { type: "MESOS" } : { type: "DOCKER", docker: { image: "app" } };
+  const volumes = name === "db" || name === "command" ? [{ containerPath: "data", mode: "RW", persistent: { size: 10 } }] : [];
   return {
     ...resources,
     cmd: "run",
     instances: 2,
-    labels: name === "web" ? {} : labelsWith({ composeService: name }),
+    labels: name === "web" || name === "command" ? {} : labelsWith({ composeService: name }),
     maxLaunchDelaySeconds: 60,
-    container: { type: "DOCKER", docker: { image: "app" }, portMappings: [{ containerPort: 80 }], volumes },
+    container: { ...runtime, portMappings: [{ containerPort: 80 }], volumes },
     healthChecks: name === "web" ? [{ protocol: "TCP", intervalSeconds: 10, timeoutSeconds: 5 }] : [],
   };
 }
