@@ -14,6 +14,8 @@ export interface MachineNetwork {
   readonly link?: string | undefined;
   /** The Unix socket on which the DNS server leases addresses to the agent. */
   readonly leaseSocket: string;
+  /** The TCP ports of this machine's APIs, which executors and schedulers on a network need. */
+  readonly apiPorts?: readonly number[] | undefined;
   /** If false, every task of the cluster can reach every container. */
   readonly isolation: boolean;
   /** False in an upgraded cluster until all machines have reached each other once. Compose projects use host ports until then. */

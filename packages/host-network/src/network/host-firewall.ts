@@ -23,7 +23,7 @@ export async function closeHostFirewall(network: Devices): Promise<Result<void>>
 
 /** Returns the arguments of the iptables commands that complete the rules in `listing`, the output of `iptables -S`. */
 export function iptablesChanges(listing: string, network: MachineNetwork, resolverAddress: string): string[] {
-  const { bridge, link } = network;
+  const { bridge, link, apiPorts = [] } = network;
   const responses = "-m conntrack --ctstate RELATED,ESTABLISHED";
   // Docker keeps its own chains at the top of FORWARD. Podman and Docker's nftables backend have no DOCKER-USER.
   const first = `-I ${/^-N DOCKER-USER$/m.test(listing) ? "DOCKER-USER" : "FORWARD"}`;
@@ -43,6 +43,7 @@ export function iptablesChanges(listing: string, network: MachineNetwork, resolv
       `-I INPUT -d ${resolverAddress}/32 -i ${bridge} -p ${protocol} -m ${protocol} --dport 53`,
       `-I INPUT -i ${bridge} -p ${protocol} -m ${protocol} --dport 31000:32000`,
     ]),
+    ...apiPorts.map((port) => `-I INPUT -i ${bridge} -p tcp -m tcp --dport ${port}`),
     `-I INPUT -i ${bridge} -m conntrack --ctstate DNAT`,
     ...(link === undefined ? [] : [`-I INPUT -i ${link} -p icmp`]),
     ...(link && echo ? [`-I INPUT -d ${echo.address}/32 -i ${link} -p udp -m udp --dport ${echo.port}`] : []),

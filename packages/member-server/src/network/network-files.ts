@@ -34,8 +34,10 @@ export async function writeNetworkFiles(
   const { range, isolation = false, isReady = false } = view.network ?? {};
   const { subnet, mtu } = own ?? peers[0] ?? {};
   const machines = peers.map(({ key: _key, mtu: _mtu, ...machine }) => machine);
+  const { agent, master, marathon } = config.ports;
+  const apiPorts = config.role === "master" ? [agent, master, marathon] : [agent];
   const network: MachineNetwork | null =
-    range && subnet && mtu ? { range, subnet, mtu, ...networkNames(layout), isolation, isReady, machines } : null;
+    range && subnet && mtu ? { range, subnet, mtu, ...networkNames(layout), apiPorts, isolation, isReady, machines } : null;
   // A machine that the cluster no longer lists keeps its file, because `leave` needs it to clean up.
   if (own || !isIntact(layout.network)) await writeJson(layout.network, own ? network : null);
   if (config.role === "master") await writeJson(layout.networkOfMarathon, network);

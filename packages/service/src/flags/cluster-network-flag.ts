@@ -51,6 +51,7 @@ function invalidField(network: MachineNetwork): string | undefined {
     bridge: isDevice(network.bridge),
     link: network.link === undefined || isDevice(network.link),
     leaseSocket: typeof network.leaseSocket === "string",
+    apiPorts: network.apiPorts === undefined || (Array.isArray(network.apiPorts) && network.apiPorts.every(Number.isInteger)),
     isolation: typeof network.isolation === "boolean",
     isReady: typeof network.isReady === "boolean",
     machines: Array.isArray(network.machines) && network.machines.every(({ subnet }: { subnet: string }) => parseRange(subnet)),
