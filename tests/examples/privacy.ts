@@ -27,7 +27,7 @@ export async function expectPrivate(cluster: ExampleCluster, app: string, port: 
   laptop.write("site/compose.yaml", project);
   await laptop.run("mesolite apply site");
   expect(await reached(laptop.run(`mesolite exec /data/site/shell -- ${script}`))).toEqual([...own, "done"].sort());
-  await laptop.run("mesolite remove --yes /data/site");
+  await laptop.run("mesolite remove --yes -r /data/site");
 
   await first.run("mesolite team list other || mesolite team add other");
   for (const network of ["host", "@team"])

@@ -70,6 +70,6 @@ export async function releaseBesideCarelessTeam(trial: Trial, random: Random): P
   } finally {
     await Promise.all([visitor, ...floods].map((program) => program.stop("SIGKILL")));
     await laptop.run(carelessly("mesolite remove -r /careless --force --yes --volumes"), waitMs);
-    await laptop.run(`MESOLITE_CONTEXT=ann mesolite remove /${team}/site --force --yes`, waitMs);
+    await laptop.run(`MESOLITE_CONTEXT=ann mesolite remove -r /${team}/site --force --yes`, waitMs);
   }
 }

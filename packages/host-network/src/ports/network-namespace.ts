@@ -9,6 +9,11 @@ const settings = "cd /proc/sys/net/ipv4; echo 0 > ip_unprivileged_port_start; ec
 
 /** @param file becomes the mount point that keeps the namespace */
 export async function createNamespace(file: string): Promise<Result<unknown>> {
+  // An agent that died during a launch has left this namespace. Its interface would disappear too late for the new one.
+  if (existsSync(file)) {
+    await runTool("nsenter", [`--net=${file}`, "ip", "link", "delete", "eth0"]);
+    await unmountNamespace(file);
+  }
   writeFileSync(file, "");
   const created = await runTool("unshare", [`--net=${file}`, "/bin/sh", "-c", settings]);
   return created.ok ? created : err(`cannot create a network namespace: ${created.error}`);
