@@ -210,7 +210,7 @@ function withinShare(limit: number, caller: (request: HttpRequest) => Caller, op
   return (request) => {
     const release = shares.take(caller(request).principal);
     if (!release) return errorResponse(503, "tooManyRequests", `At most ${limit} of these streams can be open. Close one first`);
-    if (request.response.closed) release();
+    if (request.response.destroyed) release();
     else request.response.once("close", release);
     return openStream(request);
   };

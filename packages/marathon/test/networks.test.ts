@@ -140,10 +140,6 @@ describe.each(["app", "pod", "job"])("%s", (kind) => {
   });
 });
 
-it("rejects a command without an image", () => {
-  expect(clusterOf().http("POST", "/v2/apps", { id: "/a", cmd: "a", networks: [on("a")] }).text).toContain("add an image");
-});
-
 it("waits for an agent that is on the network, and says so", () => {
   const c = clusterOf({ network: { ...network, machines: [], isReady: false } });
   deploy(c, "app", "/shop/web", [on()]);

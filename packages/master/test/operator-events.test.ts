@@ -88,11 +88,11 @@ describe("an operator API subscriber", () => {
     const world = new World({ maxOperatorEventStreamSubscribers: 2 });
     const effects = world.collectEffects();
     for (const streamId of ["a", "b", "c"]) subscribe(world, streamId);
-    expect([...world.state.subscribers]).toEqual(["b", "c"]);
+    expect([...world.state.subscribers.keys()]).toEqual(["b", "c"]);
     expect(effects.filter(({ kind }) => kind === "closeStream")).toEqual([{ kind: "closeStream", streamId: "a" }]);
     expect(world.log.at(-1)).toContain("--max_operator_event_stream_subscribers");
     world.step({ kind: "operatorStreamClosed", streamId: "b" });
-    expect([...world.state.subscribers]).toEqual(["c"]);
+    expect([...world.state.subscribers.keys()]).toEqual(["c"]);
   });
 });
 

@@ -94,7 +94,10 @@ test.each([
 
 test("an account whose groups are unknown ends with any rule that may have granted its role", () => {
   const admin = signOn(empty, ["ops"]).value;
-  const old = withRoles({ ...admin, users: admin.users.map((user) => ({ ...user, ssoGroups: undefined })) }, "ops=admin,x=admin,y=viewer");
+  const old = withRoles(
+    { ...admin, users: admin.users.map((user) => ({ ...user, ssoGroups: undefined })) },
+    "ops=admin,x=admin,y=viewer",
+  );
   const after = (text) => accountsOf(reviewAccess(old, withRoles(old, text)));
   expect([after("ops=admin,x=admin"), after("ops=admin,y=viewer")]).toEqual([["ann@example.com admin"], []]);
 });

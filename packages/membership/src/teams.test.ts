@@ -79,7 +79,7 @@ test("a change replaces only the settings that it names", () => {
   const policy = { hosts: ["a.example"], host_paths: ["/srv"] };
   const added = valueOf(addTeam(released, { name: "data", limit: { cpus: 4 }, preemptible: true, policy }));
   const state = valueOf(changeTeam(added, "data", { weight: 2, policy: { hosts: null, container_root: false } }));
-  expect(state.teams?.[0]?.policy).toEqual({ host_paths: ["/srv"] });
+  expect(state.teams?.[0]?.policy).toEqual({ host_paths: ["/srv"], private_tmp: true });
   expect(state.teams?.[0]?.pending).toEqual(["limit", "weight"]);
   expect(policyOf(state, "/data/a")).toMatchObject({ preemptible: true, task_limits: { cpus: 4 } });
 });

@@ -91,7 +91,8 @@ export async function openContainerizer(options: AgentOptions, events?: DockerEv
   };
   if (chosen && gpus?.canDeny === false)
     log.warn("Commands can open the GPUs of other tasks, because the agent does not have root privileges");
-  const loopbackAddress = !options.flags?.cluster_network && options.ip.startsWith("127.") ? options.ip : undefined;
+  const loopbackAddress =
+    options.flags && !options.flags.cluster_network && options.ip.startsWith("127.") ? options.ip : undefined;
   const networks = new CommandNetworks({ workDir: core.workDir, clusterNetwork, loopbackAddress, resolverDir });
   const backends: { mesos?: Containerizer; docker?: DockerContainerizer } = {};
   const optional = new OptionalParts(core.workDir, log);

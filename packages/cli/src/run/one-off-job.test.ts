@@ -22,7 +22,7 @@ test.each([
 test.each([
   ["--cpus", { cpus: "two" }],
   ["--mem", { mem: "4 GBs" }],
-  ["--network", { network: ["back"] }],
+  ["--network", { network: ["bridge"] }],
   ["--ranks", { ranks: "0" }],
   ["--time-limit", { timeLimit: "10" }],
   ["--env", { env: ["=x"] }],

@@ -29,7 +29,7 @@ export function oneOffJob(args: readonly string[], group: string, options: JobOp
   if (args.length === 0 && (image ?? app) === undefined)
     throw new CommandError("Specify a command, as in: mesolite run -- hostname");
   if (image === undefined && network?.some((name) => /^(container\/)?bridge$/.test(name)))
-    throw new CommandError("--network bridge must be used with --image. A command can join a network such as @team");
+    throw new CommandError("--network must be a name such as @team, because only an image can use the bridge");
   const program = (options.name ?? app ?? args[0] ?? image ?? "").split("/").at(-1) ?? "";
   const name = program
     .toLowerCase()

@@ -64,7 +64,7 @@ export function dnsHttp(parts: DnsHttpParts): RequestListener {
     (generate: () => StreamedBody): Handler =>
     async ({ raw, response }) => {
       if (hasPrivateListings && (await isFromOtherUser(raw.socket))) throw new HttpError(403, otherUserText);
-      if (response.closed) throw unavailable();
+      if (response.destroyed) throw unavailable();
       if (!catalog.cluster.isLoaded) throw unavailable();
       if (listings >= maxListings) throw new HttpError(503, `${maxListings} listings are already in progress; retry later`);
       listings++;

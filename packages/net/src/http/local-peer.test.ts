@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { isFromOtherUser } from "./local-peer.ts";
 
 test("tells the own user from another one", async ({ skip }) => {
-  const server = createServer(async ({ socket }, response) => response.end(String(await isFromOtherUser(socket))));
+  const server = createServer(({ socket }, response) => void isFromOtherUser(socket).then((is) => response.end(String(is))));
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const url = `http://127.0.0.1:${server.address().port}`;

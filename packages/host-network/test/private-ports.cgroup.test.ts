@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { need } from "../../../tests/support/needs.ts";
-import { filterScript } from "../src/isolators/ports/filter-script.ts";
+import { PortFilter } from "../src/ports/port-filter.ts";
 
 const server = `
   const udp = dgram.createSocket("udp6", (data, from) => udp.send(data, from.port, from.address));
@@ -58,14 +58,15 @@ test("only listed clients reach a private port, by DNAT, over IPv6 or by a route
   const ports = protocols.map((protocol) => ({ hostPort: 31_000, containerPort: 5432, protocol }));
   const addresses = ["10.0.0.1 31000", "10.0.0.1 31001", "172.17.0.2 5432", "fd00::1 31000"];
   const targets = protocols.flatMap((protocol) => addresses.map((address) => `${protocol} ${address}`));
-  const reachable = (clients: string[]): string[] => {
-    run(host, "nft", "--", filterScript("test", { ports, clients, interfaces: ["eth0", "docker0"] }).script);
+  const reachable = async (clients: string[]): Promise<string[]> => {
+    const nft = async (script: readonly string[]) => ({ ok: true, value: run(host, "nft", "--", script.join("")) });
+    await new PortFilter("test", () => {}, nft).apply({ ports, clients, interfaces: ["eth0", "docker0"] });
     run(host, "sh", "-c", "{ echo flush ruleset; nft list ruleset; } | nft -f -"); // An operator may save and reload all rules.
     return run(outside, process.execPath, "-e", client, ...targets)
       .trim()
       .split("\n")
       .sort();
   };
-  expect(reachable(["10.0.0.2", "10.0.0.9/24", "0.0.0.0/0", "fd00::2"])).toEqual(targets);
-  expect(reachable(["10.0.0.3"])).toEqual(["tcp 10.0.0.1 31001", "udp 10.0.0.1 31001"]);
+  expect(await reachable(["10.0.0.2", "10.0.0.9/24", "0.0.0.0/0", "fd00::2"])).toEqual(targets);
+  expect(await reachable(["10.0.0.3"])).toEqual(["tcp 10.0.0.1 31001", "udp 10.0.0.1 31001"]);
 });
