@@ -81,6 +81,7 @@ networks:
   await on.neighbour.run(`ip route add ${hosts[0]} via ${on.a.ip}; ip route add ${hosts[1]} via ${on.b.ip}`);
   for (const host of hosts.slice(0, 2)) expect((await on.neighbour.attempt(get(host))).status).not.toBe(0);
   expect(await as("etl", "mesolite explain /data/site/web --to db:80")).toContain("works");
+  expect(await as("etl", "mesolite explain /data/db --to web.site.data.mesolite.internal:81 || true")).toMatch(/network +ok/);
 });
 
 step("exec, port-forward and the address survive a restart of the agents, and the name survives that of the task", async () => {

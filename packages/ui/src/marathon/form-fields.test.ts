@@ -11,6 +11,13 @@ test.each<[string, string, Draft, Draft]>([
   ["cpus", "many", {}, { cpus: "many" }],
   ["image", "nginx", {}, { container: { docker: { image: "nginx" }, type: "DOCKER" } }],
   ["image", "", { container: { docker: { image: "nginx" }, type: "DOCKER" } }, {}],
+  [
+    "networks",
+    "@team",
+    { networks: [{ mode: "container/bridge" }], container: { portMappings: [{ containerPort: 80, hostPort: 0 }] } },
+    { networks: [{ mode: "container", name: "@team" }], container: { portMappings: [{ containerPort: 80 }] } },
+  ],
+  ["networks", "", { networks: [{ mode: "container", name: "@team" }] }, {}],
   ["env", "A=1\n\nB=x=y", {}, { env: { A: "1", B: "x=y" } }],
   ["env", "A=1\nB=secret:shop/db", {}, { env: { A: "1", B: { secret: "B" } }, secrets: { B: { source: "shop/db" } } }],
   ["env", "A=1", { env: { B: { secret: "B" } }, secrets: { B: { source: "" } } }, { env: { A: "1" } }],

@@ -172,13 +172,39 @@ const containerPorts: FormField = {
   write: (app, typed) => {
     const before = listAt(app, "/container/portMappings");
     const ports = typed.split(/[\s,]+/).filter((port) => port !== "");
-    if (ports.length === 0) return set(set(app, "/container/portMappings", undefined), "/networks", undefined);
+    const isOnNetwork = at(app, "/networks/0/mode") === "container";
+    if (ports.length === 0)
+      return set(isOnNetwork ? app : set(app, "/networks", undefined), "/container/portMappings", undefined);
     const mapped = ports.map((port, i) => ({
-      ...(before[i] ?? { hostPort: 0 }),
+      ...(before[i] ?? (isOnNetwork ? {} : { hostPort: 0 })),
       containerPort: Number.isNaN(Number(port)) ? port : Number(port),
     }));
     const bridged = at(app, "/networks/0/mode") === undefined ? set(app, "/networks", [{ mode: "container/bridge" }]) : app;
     return set(bridged, "/container/portMappings", mapped);
+  },
+};
+
+/** The field for the names of container networks. Joining one removes the host ports, which would be open to everyone. */
+const networks: FormField = {
+  key: "networks",
+  kind: "text",
+  path: "/networks",
+  read: (app) =>
+    listAt(app, "/networks")
+      .flatMap(({ mode, name = "default" }) => (mode === "container" ? String(name) : []))
+      .join(", "),
+  write: (app, typed) => {
+    const before = listAt(app, "/networks").filter(({ mode }) => mode === "container");
+    const joined = (typed.match(/[^\s,]+/g) ?? []).map((name, i) => ({ ...before[i], mode: "container", name }));
+    const ports = listAt(app, "/container/portMappings");
+    if (joined.length === 0) return set(app, "/networks", ports.length > 0 ? [{ mode: "container/bridge" }] : undefined);
+    const changed = set(set(app, "/portDefinitions", undefined), "/networks", joined);
+    if (before.length > 0 || ports.length === 0) return changed;
+    return set(
+      changed,
+      "/container/portMappings",
+      ports.map((port) => set(port, "/hostPort", undefined)),
+    );
   },
 };
 
@@ -304,7 +330,7 @@ export function withAutoscalePart(main: FormPart, app: Draft): readonly FormPart
 const appFields: FormPart = {
   basics: [text("id", "/id"), text("cmd", "/cmd"), image, containerPorts],
   amounts: [number("cpus"), number("mem"), number("disk"), number("gpus"), number("instances")],
-  rest: [onEveryAgent, environment(), map("labels"), constraints(), spread, healthPath, autoscale],
+  rest: [onEveryAgent, networks, environment(), map("labels"), constraints(), spread, healthPath, autoscale],
 };
 
 export const appForm: Form = { partsOf: (app) => withAutoscalePart(appFields, app) };
