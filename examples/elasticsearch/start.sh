@@ -15,11 +15,9 @@ name=$MARATHON_APP_INSTANCE_NUMBER.$domain
 for _ in $(seq 15); do getent ahosts "$name" > /dev/null && break || sleep 1; done
 getent ahosts "$name" > /dev/null || fail "Cannot resolve $name on $HOST. Run the agent and \"mesolite dns\" as root, or forward the domain to the DNS server."
 
-# OpenSearch refuses to start with a lower limit, unless it lacks the module that reports the limit. A small index needs few files.
-if [ "$(ulimit -Hn)" -lt 65535 ]; then
-  echo "Tasks on $HOST can open only $(ulimit -Hn) files. For large indexes, start the agent with LimitNOFILE=65536." >&2
-  JAVA_OPTS="$JAVA_OPTS --limit-modules=java.se,jdk.unsupported,jdk.net,jdk.localedata,jdk.zipfs"
-fi
+# OpenSearch enforces this limit unless it listens on a loopback address.
+[ "${MESOS_CONTAINER_IP%%.*}" = 127 ] || [ "$(ulimit -Hn)" -ge 65535 ] ||
+  fail "OpenSearch needs 65535 open files, but tasks on $HOST can open $(ulimit -Hn). Start the agent with LimitNOFILE=65536 or ulimit -n 65536."
 
 echo "$domain" > domain # For check.sh.
 

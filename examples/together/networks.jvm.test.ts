@@ -2,10 +2,11 @@
 import { expect, onTestFinished, test } from "vitest";
 import { serverTimeoutMs } from "../../tests/examples/example-app.ts";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
+import { provideOpenFiles } from "../../tests/examples/open-files.ts";
 import { expectPrivate } from "../../tests/examples/privacy.ts";
 import { download } from "../../tests/examples/readme.ts";
 import type { Machine } from "../../tests/support/machines/machines.ts";
-import { has, need } from "../../tests/support/needs.ts";
+import { need } from "../../tests/support/needs.ts";
 
 const timeout = 3 * serverTimeoutMs;
 const inNode = (number: number, group: string, action: string): string =>
@@ -29,12 +30,9 @@ test("the servers of 0.4.0 keep their data when they move to the team's network"
   await download("elasticsearch", "hadoop", "cassandra");
   const cluster = await openExampleCluster("together", { writtenBy: "c00fe828", hasEngine: true });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
-  // That version of the example refuses a low limit, which the current one handles in this way.
-  if (!has("openFiles"))
-    await cluster.type(`sed -i 's/-ge 65535/-ge 0/' elasticsearch/start.sh
-      sed -i 's/-Xms256m/--limit-modules=java.se,jdk.unsupported,jdk.net,jdk.localedata,jdk.zipfs &/' elasticsearch/elasticsearch.json`);
   await write(cluster);
   await cluster.laptop.run("rm -r together elasticsearch hadoop cassandra spark mpi -f; mesolite example together");
+  await provideOpenFiles(cluster.laptop, cluster.agents);
   await cluster.type(cluster.commands[0] ?? "", timeout);
   await expectData(cluster);
   await cluster.type(inNode(1, cluster.group, "write"), serverTimeoutMs);

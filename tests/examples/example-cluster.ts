@@ -4,6 +4,7 @@ import { enableFirewall } from "../support/machines/firewall.ts";
 import type { Machine } from "../support/machines/machines.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
+import { provideOpenFiles } from "./open-files.ts";
 import { commandsIn, downloadsOn } from "./readme.ts";
 
 /** Three masters from `init` and `join` behind the recommended firewall, and a laptop on which a deployer follows a README. */
@@ -70,6 +71,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     if (options.writtenBy) await laptop.install(options.writtenBy);
     await laptop.run(`mesolite example ${example}`);
     if (options.writtenBy) await laptop.install();
+    await provideOpenFiles(laptop, daemons.agents);
     return {
       ...daemons,
       laptop,
