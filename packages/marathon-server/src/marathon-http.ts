@@ -25,6 +25,7 @@ import {
   rejectCrossOrigin,
   taken,
 } from "@mesolite/net";
+import { isResponseClosed } from "@mesolite/net/node-internals";
 import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes } from "@mesolite/service";
 import { noticesRoute } from "./explain/notices-route.ts";
 import { auditSubjects } from "./http/audit-subjects.ts";
@@ -210,7 +211,7 @@ function withinShare(limit: number, caller: (request: HttpRequest) => Caller, op
   return (request) => {
     const release = shares.take(caller(request).principal);
     if (!release) return errorResponse(503, "tooManyRequests", `At most ${limit} of these streams can be open. Close one first`);
-    if (request.response.destroyed) release();
+    if (isResponseClosed(request.response)) release();
     else request.response.once("close", release);
     return openStream(request);
   };

@@ -11,6 +11,7 @@ import {
   type StreamedBody,
   textResponse,
 } from "@mesolite/net";
+import { isResponseClosed } from "@mesolite/net/node-internals";
 import { type Log, mesosVersion } from "@mesolite/runtime";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import type { CatalogUpdater } from "../catalog-updater.ts";
@@ -64,7 +65,7 @@ export function dnsHttp(parts: DnsHttpParts): RequestListener {
     (generate: () => StreamedBody): Handler =>
     async ({ raw, response }) => {
       if (hasPrivateListings && (await isFromOtherUser(raw.socket))) throw new HttpError(403, otherUserText);
-      if (response.destroyed) throw unavailable();
+      if (isResponseClosed(response)) throw unavailable();
       if (!catalog.cluster.isLoaded) throw unavailable();
       if (listings >= maxListings) throw new HttpError(503, `${maxListings} listings are already in progress; retry later`);
       listings++;
