@@ -46,6 +46,7 @@ const passwords = new Map<string, string>();
 let isBehindNat = false;
 let machines: TestMachines<Name> | undefined;
 let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;
+let laptopEngine: Promise<string> | undefined;
 let failedStep: string | undefined;
 
 /**
@@ -129,6 +130,9 @@ async function startServices(machine: TestMachine): Promise<void> {
   expect(await machine.run("ip route add default dev eth0; iptables -S INPUT")).toContain("-P INPUT DROP");
   await machine.startEngine();
 }
+
+/** Starts the laptop's Docker Engine unless an earlier scenario has, and returns its socket. */
+export const engineOfLaptop = (): Promise<string> => (laptopEngine ??= on.laptop.startEngine());
 
 /** Starts an S3 server outside the cluster, and returns the settings for it. */
 export async function startRepository(): Promise<readonly string[]> {

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, realpathSync } from "node:fs";
 import { expect } from "vitest";
 import { importImage } from "../docker/image.ts";
-import { addUser, healthyHosts, ipsOf, type Name, on, poll, printTime } from "./cluster.ts";
+import { addUser, healthyHosts, ipsOf, type Name, on, poll, printTime, engineOfLaptop } from "./cluster.ts";
 
 /**
  * Stands in for the base image of the example's Dockerfile. The machines reach no mirror, so it already has the files of this host's
@@ -97,7 +97,7 @@ export async function sql(statement: string): Promise<string> {
 }
 
 export async function deployExample(): Promise<void> {
-  importDebianImage(await on.laptop.startEngine());
+  importDebianImage(await engineOfLaptop());
   await on.laptop.run("mesolite team add ledger");
   await addUser("lena", "--role deployer --group /ledger");
   await on.laptop.run("MESOLITE_CONTEXT=lena mesolite example postgres");

@@ -1,8 +1,9 @@
 /** The Docker containerizer on Podman's Docker-compatible socket. */
+import { toolEnv } from "@mesolite/host-network";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { docker } from "../../../tests/docker/image.ts";
 import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { type PrivatePodman, startPrivatePodman } from "../../../tests/docker/private-podman.ts";
@@ -111,11 +112,12 @@ test("a pod on the cluster network gets its interface and its port mappings from
     const enter = `[ /proc/self/ns/net -ef /proc/${process.pid}/ns/net ] && prefix="${netns.prefix.join(" ")}"`;
     writeFileSync(`${dir}/${tool}`, `#!/bin/sh\nPATH=/usr/sbin:/usr/bin\n${enter}\nexec $prefix ${tool} "$@"\n`, { mode: 0o755 });
   }
-  vi.stubEnv("PATH", `${dir}:${process.env["PATH"]}`);
+  const { PATH } = toolEnv;
+  toolEnv.PATH = `${dir}:${PATH}`;
   const server = new FakeLeaseServer();
   await server.listen(`${dir}/leases`);
   onTestFinished(async () => {
-    vi.unstubAllEnvs();
+    toolEnv.PATH = PATH;
     await server.close();
   });
   const rules = (): string => execFileSync("ip", ["netns", "exec", netns.name, "nft", "list", "ruleset"], { encoding: "utf8" });

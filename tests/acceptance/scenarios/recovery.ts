@@ -14,6 +14,7 @@ import {
   setUpPublic,
   startRepository,
   step,
+  engineOfLaptop,
 } from "../cluster.ts";
 import { importBoxImage } from "../images.ts";
 
@@ -57,7 +58,7 @@ export function recovery(): void {
   step("a release with a migration saves the database first, and that backup passes a verification", async () => {
     const [settings] = await Promise.all([
       startRepository(),
-      on.laptop.startEngine(),
+      engineOfLaptop(),
       asAdmin("remove -r /mail --volumes --yes"),
       addUser("editor", "--role deployer --group /news"),
     ]);

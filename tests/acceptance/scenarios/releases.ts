@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Program } from "../../support/program.ts";
-import { addressOf, addUser, on, poll, runningIds, step } from "../cluster.ts";
+import { addressOf, addUser, on, poll, runningIds, step, engineOfLaptop } from "../cluster.ts";
 import { importBoxImage } from "../images.ts";
 import { requestsOf, startLoad } from "../web.ts";
 
@@ -71,7 +71,7 @@ export function releases(): void {
   let database: string[];
 
   step("a deployer builds and starts a project with one command and no registry", async () => {
-    importBoxImage(await on.laptop.startEngine());
+    importBoxImage(await engineOfLaptop());
     await addUser("paula", "--role deployer --group /press");
     edit(project);
     await asPaula("apply");
