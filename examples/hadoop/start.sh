@@ -58,6 +58,8 @@ case $1 in
     fi
     ;;
   datanode)
+    # The name node tells data nodes apart by source address and data port. On loopback, only the port can differ.
+    case $address in 127.*) PORT_DATA=$((PORT_DATA + 10 * MARATHON_APP_INSTANCE_NUMBER)) ;; esac
     set -- org.apache.hadoop.hdfs.server.datanode.DataNode \
       -D fs.defaultFS="hdfs://namenode.$domain:8020" \
       -D dfs.datanode.hostname="$address" \
