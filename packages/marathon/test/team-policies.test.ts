@@ -403,15 +403,19 @@ describe("a team's share", () => {
   });
 
   it.each([
-    ["the host port of any task", { expose: [{ listen: 31_500 }] }, "may be the host port of any team's task"],
+    ["the host port of any task", { expose: [{ listen: "31500" }] }, "may be the host port of any team's task"],
     ["another team's listen port", { requirePorts: true, portDefinitions: [{ port: 5432 }] }, "claimed by another team"],
-    ["the link probe's port", { expose: [{ listen: "8445/udp" }] }, "8445 is reserved"],
+    [
+      "the link probe's port",
+      { portDefinitions: [{ port: 0, protocol: "udp" }], expose: [{ listen: "8445/udp" }] },
+      "8445 is reserved",
+    ],
   ])("excludes %s, also in a dry run", (_, more, message) => {
     const { c, ann, otto } = teams(policies());
     const machines = [{ name: "m1", ip: "10.0.0.1", subnet: machineNetwork.subnet, port: 8444 }];
     Object.assign(c.marathon.state.config, { network: { ...machineNetwork, machines } });
     const ports = { portDefinitions: [{ port: 0 }] };
-    expect(otto("POST", "/v2/apps", sleepApp("/ops/db", 1, { ...ports, expose: [{ listen: 5432 }] })).status).toBe(201);
+    expect(otto("POST", "/v2/apps", sleepApp("/ops/db", 1, { ...ports, expose: [{ listen: "5432" }] })).status).toBe(201);
     expect(JSON.stringify(ann("POST", "/v2/apps?dryRun=true", web({ ...ports, ...more })).json)).toContain(message);
   });
 });

@@ -282,7 +282,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   const { deployment, after, encoded, parts, removal } = prepared;
   const { plan } = deployment;
   const conflicting = conflictsOf(turn.state, plan.change);
-  const refusal = checkLimits(turn, plan, conflicting, options.force);
+  const refusal = checkLimits(turn, plan, conflicting, options);
   if (refusal) return err(refusal);
   const destroyed = removal ? destroyedBy(turn.state, removal, plan.change) : [];
   const switched = prepared.interrupted.find((copy) => hasSwitched(turn.state, copy));
@@ -312,10 +312,16 @@ export function conflictsOf({ deployments }: MarathonState, { apps }: RootChange
 /** A team may run this share of the limit even if other teams have used it up. */
 const guaranteedShare = 0.1;
 
-function checkLimits(turn: Turn, plan: DeploymentPlan, conflicting: readonly Deployment[], force: boolean): Refusal | undefined {
+function checkLimits(
+  turn: Turn,
+  plan: DeploymentPlan,
+  conflicting: readonly Deployment[],
+  { force, detaches }: UpdateOptions,
+): Refusal | undefined {
   const { deployments } = turn.state;
   const limit = maxRunningDeployments(turn.state);
   if (conflicting.length > 0 && !force) return { kind: "locked", deployments: conflicting.map(({ plan: { id } }) => id) };
+  if (conflicting.length > 0 && !detaches) return undefined; // It takes the slot of a deployment that it cancels.
   const teamOf = (one: DeploymentPlan): string | undefined => teamRoleOf(turn.state.config, affectedApps(one)[0] ?? "/");
   const hasUsedShare = (team: string | undefined): boolean => {
     let left = limit * guaranteedShare;
