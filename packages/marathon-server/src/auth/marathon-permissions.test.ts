@@ -113,3 +113,12 @@ async function listen(login: string) {
   };
   return { status, heard: () => text, stop };
 }
+
+test("one user's observers of the services are limited, and leave room for another user", async () => {
+  const watch = (login: string) => fetch(`${marathon.url}/v2/services::watch`, { headers: { Authorization: headerOf(login) } });
+  const responses = await Promise.all(Array.from({ length: 33 }, () => watch(passwords.ann)));
+  responses.push(await watch(passwords.olga));
+  expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([503]);
+  expect(responses.at(-1).status).toBe(200);
+  for (const { body } of responses) await body.cancel();
+});

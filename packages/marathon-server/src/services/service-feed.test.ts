@@ -173,12 +173,6 @@ test.each([
   expect((await fetch(`${(await started()).url}/v2/services::watch?${query}`)).status).toBe(422),
 );
 
-test("the number of observers is limited", async () => {
-  const { url } = await started();
-  const responses = await Promise.all(Array.from({ length: 33 }, () => fetch(`${url}/v2/services::watch`)));
-  expect(responses.filter(({ status }) => status === 503)).toHaveLength(1);
-});
-
 test("a watcher that stops reporting is disconnected", async () => {
   const { events, warnings, open } = await started({ reportTimeoutMs: 50 });
   await open();
