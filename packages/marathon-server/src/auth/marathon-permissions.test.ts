@@ -17,9 +17,10 @@ let agent: Daemon;
 
 beforeAll(async () => {
   const people = join(dir, "people");
-  writeFileSync(people, "ann a\nolga o\neve e\n", { mode: 0o600 });
+  writeFileSync(people, "ann a\nolga o\neve e\nvic v\n", { mode: 0o600 });
   const parts = [rule("ann", "parts", "events"), rule("olga", "parts", "events", "config")];
-  const acls = { permissive: false, view_apps: apps, create_apps: apps, update_apps: apps, view_marathon: parts };
+  const viewers = [...apps, rule("vic", "apps", "/", "/%")];
+  const acls = { permissive: false, view_apps: viewers, create_apps: apps, update_apps: apps, view_marathon: parts };
   master = await start.master();
   agent = await start.agent(join(dir, "agent"), master);
   writeFileSync(join(dir, "key"), key, { mode: 0o600 });
@@ -116,7 +117,7 @@ async function listen(login: string) {
 
 test("one user's observers of the services are limited, and leave room for another user", async () => {
   const watch = (login: string) => fetch(`${marathon.url}/v2/services::watch`, { headers: { Authorization: headerOf(login) } });
-  const responses = await Promise.all(Array.from({ length: 33 }, () => watch(passwords.ann)));
+  const responses = await Promise.all(Array.from({ length: 33 }, () => watch("vic:v")));
   responses.push(await watch(passwords.olga));
   expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([503]);
   expect(responses.at(-1).status).toBe(200);
