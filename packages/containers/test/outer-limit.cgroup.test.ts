@@ -31,7 +31,10 @@ test("an OOM kill caused by an outer limit is not blamed on a task that reached 
     expect(cgroups.value.read(spec.containerId, "memory", file)).toMatch(wasReached);
     writeFileSync(`${cgroupPath("memory", root)}/${memoryLimitFiles[cgroupVersion].limit}`, String(48 * 2 ** 20));
     writeFileSync(`${spec.sandboxDir}/go`, "");
-    expect(await ended).toEqual({ containerId: spec.containerId, exit: { kind: "signaled", signal: 9 } });
+    expect(await ended).toMatchObject({
+      exit: { kind: "signaled", signal: 9 },
+      limitation: { message: "The machine ran out of memory, and the kernel killed a process of this task" },
+    });
   } finally {
     await containerizer.destroy(spec.containerId);
     await containerizer.close();
