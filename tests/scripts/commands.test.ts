@@ -24,7 +24,11 @@ const probes: Readonly<Record<string, Probe>> = {
   down: { args: "--help", output: /Usage: mesolite down/ },
   test: { args: "unit tests/chaos/rules.test.ts", output: /^[1-9]\d* passed, 0 failed/m },
   // Without QEMU the script reports a skip, and with QEMU the unknown check.
-  "test:debian": { args: "no-such-check", output: /^skipped: Debian 12 with cgroup v2|^No file of tests\/debian\/checks/m, statuses: [0, 1] },
+  "test:debian": {
+    args: "no-such-check",
+    output: /^skipped: Debian 12 with cgroup v2|^No file of tests\/debian\/checks/m,
+    statuses: [0, 1],
+  },
   "test:slow": { args: "sim packages/sim/test/no-such-file", output: /^0 passed, 0 failed/m, statuses: [1] },
   reference: { args: "--no-such-option", output: /Unknown option/, statuses: [1] },
   release: { args: "--format zip", output: /^--format zip: expected one of deb, rpm, tar, npm/, statuses: [1] },
