@@ -46,6 +46,7 @@ interface RigOptions {
   readonly maxInboxSize?: number;
   readonly mayAct?: () => boolean;
   readonly isUrgent?: (event: Event) => boolean;
+  readonly onStep?: () => void;
 }
 
 function rig(options: RigOptions = {}): Rig {
@@ -56,8 +57,9 @@ function rig(options: RigOptions = {}): Rig {
   const log = { ...silentLog, error: (message: string) => void logged.push(message) };
   const commit =
     options.commit ?? (async (puts: readonly Put[]) => void done.push(`commit ${puts.map((put) => put.key).join(" ")}`));
+  const echo = new Echo();
   const runner = runCore<Event, Effect>({
-    core: new Echo(),
+    core: { step: (event, nowMs) => (options.onStep?.(), echo.step(event, nowMs)) },
     store: { commit },
     env: nodeEnv(),
     executors: { send: ({ text }) => void done.push(text) },
@@ -279,5 +281,15 @@ test("a continuous stream of urgent events leaves every second batch to ordinary
   });
   for (const n of [11, 1]) runner.dispatch({ kind: "save", n });
   await runner.idle();
-  expect(committed.slice(0, 2)).toEqual([["k11"], ["k11", "k1"]]);
+  expect(committed.slice(0, 2)).toEqual([["k11"], ["k1", "k11"]]);
+});
+
+test("urgent events that fill every batch delay an ordinary event only until those before it are done", async () => {
+  const { runner, done } = rig({
+    isUrgent: (event) => event.kind === "save" && event.n > 10,
+    onStep: () => vi.advanceTimersByTime(5),
+  });
+  for (const n of [11, 12, 1, 13, 14, 15, 16]) runner.dispatch({ kind: "save", n });
+  await runner.idle();
+  expect(done.filter((line) => line.startsWith("saved"))).toEqual([11, 12, 13, 1, 14, 15, 16].map((n) => `saved ${n}`));
 });
