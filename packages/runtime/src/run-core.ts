@@ -117,7 +117,9 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   readonly #timers = new TimerHeap<Event>();
   readonly #cancelCommit = new AbortController();
   #inbox: Event[] = [];
-  #urgent: Event[] = [];
+  /** `after` is the number of ordinary events that had arrived before each. */
+  readonly #urgent: { readonly event: Event; readonly after: number }[] = [];
+  #arrived = 0;
   #wasUrgent = false;
   #taken = 0; // The index of the next event in #inbox. Shifting a long array would be quadratic.
   #state: "running" | "stopping" | "ended" = "running";
@@ -184,7 +186,11 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   }
 
   #push(event: Event): void {
-    (this.#options.isUrgent?.(event) ? this.#urgent : this.#inbox).push(event);
+    if (this.#options.isUrgent?.(event)) this.#urgent.push({ event, after: this.#arrived });
+    else {
+      this.#inbox.push(event);
+      this.#arrived++;
+    }
     if (this.#pumping) return;
     this.#pumping = true;
     // Use setImmediate rather than a microtask, so that all events from this event loop iteration share one commit.
@@ -208,13 +214,13 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
 
   async #runBatch(): Promise<void> {
     const deadlineMs = this.#options.env.monotonicMs() + sliceMs;
-    // Urgent events get their own batch, so that their effects do not wait for other events. Two urgent batches never run in a
-    // row.
+    // Urgent events get their own batch, so that their effects do not wait for other events. Every second batch takes all
+    // events in the order of their arrival, so that a flood of urgent ones starves nothing.
     const onlyUrgent = this.#urgent.length > 0 && !this.#wasUrgent;
     this.#wasUrgent = onlyUrgent;
     const next = (): Event | undefined => {
       if (onlyUrgent && this.#urgent.length === 0) return undefined;
-      return this.#options.env.monotonicMs() < deadlineMs ? this.#take() : undefined;
+      return this.#options.env.monotonicMs() < deadlineMs ? this.#take(onlyUrgent) : undefined;
     };
     const { puts, effects } = stepBatch(this.#options.core, next, () => this.nowMs());
     this.#batches++;
@@ -234,11 +240,13 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     for (const waiter of this.#fullWaiters.splice(0)) waiter();
   }
 
-  #take(): Event | undefined {
-    const urgent = this.#urgent.shift();
-    if (urgent !== undefined) {
+  #take(onlyUrgent: boolean): Event | undefined {
+    const [urgent] = this.#urgent;
+    const ordinaryDone = this.#arrived - (this.#inbox.length - this.#taken);
+    if (urgent && (onlyUrgent || urgent.after <= ordinaryDone)) {
+      this.#urgent.shift();
       this.#events++;
-      return urgent;
+      return urgent.event;
     }
     const event = this.#inbox[this.#taken];
     if (event === undefined) return undefined;
