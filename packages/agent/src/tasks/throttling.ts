@@ -12,7 +12,7 @@ export function onContainerThrottled(turn: Turn, containerId: string, message: s
   const owner = turn.state.containers.get(containerId);
   if (owner?.phase !== "running" || owner.kill) return;
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
-  log(turn, "warn", `${name} of framework ${owner.frameworkId} is ${message}`);
+  log(turn, "warn", `${name} of framework ${owner.frameworkId}: ${message}`);
   if ("task" in owner) save(turn, reportStillRunning(turn, owner, { reason: "REASON_CONTAINER_LIMITATION", message }));
   const sandboxDir = sandboxOf(owner, turn.state.config.workDir);
   const line = `${new Date(turn.nowMs).toISOString()} mesolite: ${message}`;

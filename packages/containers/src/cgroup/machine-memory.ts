@@ -27,7 +27,7 @@ export class MemoryMeter {
     if (Object.values(host).some(Number.isNaN)) return undefined;
     const { limit, usage } = memoryLimitFiles[this.#version];
     const totalBytes = parseLimit(this.#files.read(`${this.#root}/${limit}`)) ?? Infinity;
-    if (totalBytes >= host.totalBytes) return host;
+    if (totalBytes > host.totalBytes) return host;
     const used = Number(this.#files.read(`${this.#root}/${usage}`)) - this.#sum(this.#root, ["inactive_file", "active_file"]);
     return { ...host, totalBytes, availableBytes: Math.min(host.availableBytes, Math.max(0, totalBytes - used)) };
   }
