@@ -1,5 +1,6 @@
 // A second team leaks memory, fills the disk, forks and floods the API, while the first one serves and releases.
 import { eventually } from "../support/eventually.ts";
+import type { Program } from "../support/program.ts";
 import { boxImage, carelessUser, team, waitMs } from "./cluster.ts";
 import { edits } from "./edits.ts";
 import type { Random } from "./random.ts";
@@ -49,18 +50,20 @@ export async function releaseBesideCarelessTeam(trial: Trial, random: Random): P
   }));
   trial.record("# Another team leaks memory, fills the disk, forks and floods the API.");
   const visitor = laptop.start(`for i in $(seq 3000); do ${get} || echo FAILED; sleep 0.2; done`);
-  const curl = "exec curl -ks --netrc-file careless.netrc --parallel --parallel-max 50 --max-time 60";
+  const curl = "curl -ksS --fail-with-body --netrc-file careless.netrc --parallel --parallel-max 50 --max-time 60";
   const url = `https://${ip}:8443/v2/apps`;
-  const floods = [
-    laptop.start(`${curl} '${url}?embed=apps.tasks&n=[1-1000000]' > /dev/null`),
-    laptop.start(`${curl} -X PUT --json '{"cmd":"true","instances":0}' '${url}/careless/a?force=true&n=[1-1000000]' > /dev/null`),
+  const requests = (count: number): string[] => [
+    `${curl} '${url}?embed=apps.tasks&n=[1-${count}]'`,
+    `${curl} -X PUT --json '{"cmd":"true","instances":0}' '${url}/careless/a?force=true&n=[1-${count}]'`,
   ];
+  const floods: Program[] = [];
   try {
-    await laptop.run(
-      carelessly(`echo '${JSON.stringify({ id: "/careless", apps })}' | mesolite apply --no-wait --force -`),
-      waitMs,
-    );
+    laptop.write("careless.json", JSON.stringify({ id: "/careless", apps }));
+    await laptop.run(carelessly("mesolite apply --no-wait --force careless.json"), waitMs);
+    await laptop.run(requests(1).join("\n")); // Refused requests would be a harmless flood.
+    floods.push(...requests(1_000_000).map((line) => laptop.start(`exec ${line} > /dev/null 2>&1`)));
     await applyEdit(trial, random, edits["edit-service"]);
+    await Promise.all(floods.map((flood) => flood.stop("SIGKILL"))); // They take the share that the team's own commands need.
     for (const [name, { told }] of Object.entries(mistakes)) {
       const history = carelessly(`mesolite history /careless/${name}; mesolite explain /careless/${name}`);
       await eventually(`${name} is told "${told}"`, async () => (await laptop.attempt(history)).output.includes(told), waitMs);
@@ -69,7 +72,7 @@ export async function releaseBesideCarelessTeam(trial: Trial, random: Random): P
     expectNone(visitor.output() === "" ? [] : [{ rule: "outcome", text: `the site was not served: ${visitor.output()}` }]);
   } finally {
     await Promise.all([visitor, ...floods].map((program) => program.stop("SIGKILL")));
-    await laptop.run(carelessly("mesolite remove -r /careless --force --yes --volumes"), waitMs);
+    await laptop.attempt(carelessly("mesolite remove -r /careless --force --yes --volumes"), waitMs);
     await laptop.run(`MESOLITE_CONTEXT=ann mesolite remove -r /${team}/site --force --yes`, waitMs);
   }
 }
