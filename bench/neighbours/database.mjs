@@ -31,7 +31,7 @@ process.env.HOME = directory;
 writeFileSync("/sys/fs/cgroup/memory/memory.limit_in_bytes", "2G");
 await addSecondNamespace();
 const { api, loginCommand } = await startCluster(["--agent.resources=mem:1024"]);
-await sh(loginCommand.replace("mesolite", `${process.execPath} ${root}/bin/mesolite`));
+await sh(loginCommand.replace("| mesolite", `| ${process.execPath} ${root}/bin/mesolite`));
 for (const team of ["shop", "data"]) await mesolite(`team add ${team}`);
 await until(async () => (await sh("cat m0/config/acls.json")).includes("/data"));
 await api("/v2/apps", {
@@ -42,7 +42,8 @@ await api("/v2/apps", {
   resourceLimits: { cpus },
   container: { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", persistent: {} }] },
 });
-await until(() => inDatabase("pgbench -iq -s 10"));
+await until(() => inDatabase("psql -c select"));
+await inDatabase("pgbench -iq -s 10");
 await rate();
 const results = [];
 for (let round = 0; round < rounds; round++) {
