@@ -114,6 +114,25 @@ describe("a volume", () => {
     update(c, { sizeMiB: 240 }, `/v2/volumes/${listed(c)[0].id}/size`);
     expect([c.running().length, sizes(c)]).toEqual([1, [240]]);
   });
+
+  it("grows only within the disk limit of its team, and no larger size is suggested", () => {
+    const c = runningDatabase({ data: 100, other: 50 });
+    const policy = {
+      apps: ["/pg"],
+      users: ["nobody"],
+      role: listed(c)[0].role,
+      task_limits: { disk: 200 },
+      enforces_disk_limit: true,
+    };
+    Object.assign(c.marathon.state.config, { acls: { permissive: true, rules: {}, appPolicies: [policy] } });
+    const refusal = (sizes) => c.http("PUT", "/v2/apps//pg", database(sizes, { user: "nobody" })).text;
+    expect(refusal({ data: 151, other: 50 })).toContain("at most 150 MiB, because the volumes of its team");
+    expect(refusal({ data: 140, other: 70 })).toContain("at most 130 MiB, because the volumes of its team");
+    measure(c, (path) => ({ usedMiB: path === "data" ? 90 : 0 }));
+    expect(causeOf(c, "volumeNearlyFull").suggestedMiB).toBe(150);
+    measure(c, (path) => ({ usedMiB: path === "data" ? 130 : 0 }));
+    expect(causeOf(c, "volumeNearlyFull").text).toContain("The disk limit of its team has no room");
+  });
 });
 
 describe("PUT /v2/volumes/ID/size", () => {

@@ -159,7 +159,7 @@ export class StorageGuard {
     for (const [containerId, bytes] of growth)
       await this.#options.containers.evict(containerId, {
         reason: "REASON_CONTAINER_LIMITATION_DISK",
-        message: `${storageLimitExceeded}: ${usage}, and this task added ${formatBytes(Math.ceil(bytes / mib) * mib)}. No data was deleted`,
+        message: `${storageLimitExceeded}: ${usage}, and this task added ${formatBytes(Math.ceil(bytes / mib) * mib)}. Its volumes keep their data`,
       });
   }
 

@@ -70,7 +70,7 @@ function noteOf(volume: Volume): string {
     operationId !== undefined && `operation ${operationId.slice(0, 8)} in progress`,
     files?.state === "uploaded" && "uploaded files",
     files?.state === "written" && "uploaded files, changed by a task",
-    isNearlyFull && "nearly full",
+    isNearlyFull && ((volume.usedMiB ?? 0) >= (volume.sizeMiB ?? Infinity) ? "full" : "nearly full"),
     lacksBackup && "no recent backup",
     lastVerifiedAt && `verified ${agoText(lastVerifiedAt, Date.now())}`,
   ];

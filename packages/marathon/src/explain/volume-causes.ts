@@ -1,3 +1,4 @@
+import { teamRoomMiB } from "../volumes/validate-resizes.ts";
 import type { Cause, WithoutText } from "@mesolite/api";
 import { isComposeService } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
@@ -31,8 +32,10 @@ export function sizeCauses(state: MarathonState, app: App): SizeCause[] {
     const fields = { volumeId: uuid, volume: name ?? containerPath, target, host: owner.agent.host, sizeMiB: limit };
     if (usageOf(state.volumes, volume, mounted.app).isNearlyFull) {
       const [usedMiB, isCompose] = [usedOf(mounted), isComposeService(app)];
-      const suggestedMiB = largerSize(sizeMiB, usedMiB, state.volumes.reports.get(uuid)?.freeMiB ?? 0);
-      full.set(containerPath, { kind: "volumeNearlyFull", ...fields, usedMiB, suggestedMiB, isCompose });
+      const roomMiB = teamRoomMiB(state, owner);
+      const suggestedMiB = largerSize(sizeMiB, usedMiB, Math.min(roomMiB, state.volumes.reports.get(uuid)?.freeMiB ?? 0));
+      const isAtTeamLimit = largerSize(sizeMiB, usedMiB, roomMiB) === undefined || undefined;
+      full.set(containerPath, { kind: "volumeNearlyFull", ...fields, usedMiB, suggestedMiB, isAtTeamLimit, isCompose });
     }
     if (isSettled && !isWholeDisk && limit !== requestedMiB)
       differing.set(containerPath, { kind: "volumeKeepsSize", ...fields, requestedMiB });

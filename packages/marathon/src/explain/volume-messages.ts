@@ -27,9 +27,10 @@ export function lostDataRemedy({ target, volumeId, taskId }: CauseOf<"waitsForDa
 }
 
 export function nearlyFullText(cause: CauseOf<"volumeNearlyFull">): string {
-  const { target, suggestedMiB, isCompose } = cause;
-  const remedy =
-    suggestedMiB === undefined
+  const { target, suggestedMiB, isAtTeamLimit, isCompose } = cause;
+  const remedy = isAtTeamLimit
+    ? "The disk limit of its team has no room for a larger volume: delete data or unused volumes, or ask an administrator to raise the limit"
+    : suggestedMiB === undefined
       ? `Its agent has no room for a larger volume: run "mesolite volumes move ${target}", and then "mesolite volumes resize ${target} SIZE"`
       : `To enlarge it, run "mesolite volumes resize ${target} ${suggestedMiB}MiB"`;
   const file = isCompose ? ". Also set the volume's x-mesolite.size in the Compose file" : "";

@@ -1,3 +1,4 @@
+import { appPolicyOf } from "@mesolite/http-api";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { fixedRole } from "../runspec/app/validate-resident.ts";
@@ -6,6 +7,7 @@ import type { Root, RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type MountedVolume, mountedVolumes, requestFor } from "./mounted-volumes.ts";
+import { allVolumes } from "./list-volumes.ts";
 import { limitMiB } from "./volume-sizes.ts";
 import { machineOf } from "../model/volume-operation.ts";
 
@@ -44,13 +46,14 @@ function roleProblems({ instances }: MarathonState, app: App): readonly Violatio
   return other ? [fixedRole(other.role)] : [];
 }
 
-/** @param growth by agent and disk, what the other volumes of the same change take. This volume is added. */
+/** @param growth by agent and disk, and by role, what the other volumes of the same change take. This volume is added. */
 export function resizeProblem(
-  { volumes, root }: MarathonState,
+  state: MarathonState,
   { owner, volume, app, sizeMiB, wantedMiB, isWholeDisk, isLost }: MountedVolume,
   growth = new Map<string, number>(),
 ): string | undefined {
   if (isLost) return undefined;
+  const { volumes, root } = state;
   const { uuid, name, containerPath } = volume;
   const subject = `the volume ${name ?? `"${containerPath}" of ${owner.appId}`} on ${machineOf(owner.agent)}`;
   if (isWholeDisk)
@@ -68,6 +71,19 @@ export function resizeProblem(
   const maxMiB = report.sizeMiB + report.freeMiB - takenMiB;
   if (wantedMiB > maxMiB)
     return `${subject} can grow to at most ${Math.floor(maxMiB)} MiB, because its agent has no more unreserved disk. Choose a smaller size, or move it first with "mesolite volumes move ${owner.appId}"`;
-  growth.set(key, takenMiB + wantedMiB - report.sizeMiB);
+  const ofTeamMiB = growth.get(owner.role) ?? 0;
+  const allowedMiB = report.sizeMiB + Math.max(0, teamRoomMiB(state, owner) - ofTeamMiB);
+  if (wantedMiB > allowedMiB)
+    return `${subject} can grow to at most ${Math.floor(allowedMiB)} MiB, because the volumes of its team reserve the rest of the team's disk limit. Choose a smaller size, delete unused volumes, or ask an administrator to raise the limit`;
+  growth.set(key, takenMiB + wantedMiB - report.sizeMiB).set(owner.role, ofTeamMiB + wantedMiB - report.sizeMiB);
   return undefined;
+}
+
+/** Returns the part of a team's enforced disk limit that its volumes do not reserve. */
+export function teamRoomMiB(state: MarathonState, { appId, role }: MountedVolume["owner"]): number {
+  const policy = appPolicyOf(state.config.acls, appId)?.policy;
+  if (!policy?.enforces_disk_limit || policy.role !== role) return Infinity;
+  let roomMiB = policy.task_limits?.["disk"] ?? Infinity;
+  for (const volume of allVolumes(state)) if (volume.role === role) roomMiB -= state.volumes.reports.get(volume.id)?.sizeMiB ?? 0;
+  return roomMiB;
 }

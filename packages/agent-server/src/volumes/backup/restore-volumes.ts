@@ -54,7 +54,9 @@ export function restoreInto(
       const timer = setInterval(() => void readFile(`/proc/${pid}/io`, "latin1").then(report, () => {}), 500);
       await finished.finally(() => clearInterval(timer));
       if ((await stat(path)).mtimeMs === untouched.getTime())
-        throw new TransferError(`Backup ${snapshotId.slice(0, 8)} does not contain ${only && `${only} in `}the volume ${name}`);
+        throw new TransferError(
+          `Backup ${snapshotId.slice(0, 8)} does not contain ${only && `${only} in `}the volume ${name}${only && ". A path starts at the root of the volume"}`,
+        );
     }
   });
 }

@@ -285,8 +285,8 @@ export const cause = renderer<Cause, "kind">("kind", {
       resizing: `正在调整卷 ${name} 的大小，需等待所有使用者停止`,
       previousWriter: `已删除或已替换的定义的任务可能仍在写入 ${host} 上的卷 ${name}。该任务结束后，新的写入者才会启动`,
     })[why],
-  volumeNearlyFull: ({ volume, host, usedMiB, sizeMiB = 0, suggestedMiB }) =>
-    `节点 ${host} 上的卷“${volume}”已使用 ${mib(usedMiB)}，上限为 ${mib(sizeMiB)}。超出上限的任务可能被终止。${suggestedMiB === undefined ? "该节点没有剩余空间，请先迁移该卷再扩容" : "请扩大该卷"}`,
+  volumeNearlyFull: ({ volume, host, usedMiB, sizeMiB = 0, suggestedMiB, isAtTeamLimit }) =>
+    `节点 ${host} 上的卷“${volume}”已使用 ${mib(usedMiB)}，上限为 ${mib(sizeMiB)}。超出上限的任务可能被终止。${isAtTeamLimit ? "团队的磁盘限额已不足以扩容，请删除数据或不再使用的卷，或请管理员提高限额。" : suggestedMiB === undefined ? "该节点没有剩余空间，请先迁移该卷再扩容" : "请扩大该卷"}`,
   volumeKeepsSize: ({ volume, host }) =>
     `节点 ${host} 上的卷“${volume}”与定义中的大小不一致。任务重启时，如果节点有足够空间且容得下现有数据，就会调整大小`,
   quotaLimit: ({ role, lacking }) => `再启动一个任务会超出角色 ${role} 的配额上限（尚缺：${amounts(lacking)}）`,
