@@ -142,6 +142,6 @@ step("a new team's commands have their own /tmp, /dev/shm and HOME, and see no n
 
 step("no address, interface, mount or rule remains after the tasks", async () => {
   await as("etl", "mesolite remove --yes -r /data");
-  const leftovers = `ls /var/lib/mesolite/machine/agent/commands/network; ip -o link show type veth | grep -v eth0; grep commands/network /proc/mounts; nft list tables | grep _ports_; :`;
+  const leftovers = `set +e; ls /var/lib/mesolite/machine/agent/commands/network; ip -o link show type veth | grep -v eth0; grep commands/network /proc/mounts; nft list tables | grep _ports_; :`;
   for (const machine of [on.a, on.b]) await poll(() => machine.run(leftovers)).toBe("");
 });
