@@ -116,7 +116,7 @@ step("the containers of a pod share an address, and a custom executor has one", 
   const executor = `#!/run/npm/bin/node
 const { createServer } = require("node:http");
 import("/run/npm/lib/node_modules/mesolite/dist/sdk.js").then(({ runExecutor }) =>
-  runExecutor({ launch: ({ signal }) => new Promise((resolve) => createServer((_, out) => out.end("executor\\n")).listen({ port: 80, signal }).on("close", resolve)) }));
+  runExecutor({ idleMs: 0, launch: ({ signal }) => new Promise((resolve) => createServer((_, out) => out.end("executor\\n")).listen({ port: 80, signal }).on("close", resolve)) }));
 `;
   on.laptop.write("executor", executor);
   await as("etl", "mesolite artifact put executor /data/executor");
