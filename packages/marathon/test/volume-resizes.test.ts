@@ -115,7 +115,7 @@ describe("a volume", () => {
     expect([c.running().length, sizes(c)]).toEqual([1, [240]]);
   });
 
-  it("grows only within the disk limit of its team, and no larger size is suggested", () => {
+  it("grows only within the disk limit of its team, which also limits the suggested size", () => {
     const c = runningDatabase({ data: 100, other: 50 });
     const policy = {
       apps: ["/pg"],
