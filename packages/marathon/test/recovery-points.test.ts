@@ -1,5 +1,7 @@
+import { encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { listNotices, runToCompletion, unmarkedOldCopies } from "../src/index.ts";
+import { storeKeys } from "../src/store-keys.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { causeOf, measure } from "./measured-volumes.ts";
 import {
@@ -84,6 +86,28 @@ describe("replaced data", () => {
     else c.http("POST", "/v2/apps/shop/migrate/restart");
     c.advance(15_000);
     if (remedy === "restart") endMigration(c);
+    expect(up(c)).toEqual(["db", "web"]);
+  });
+
+  it.each([named("data"), own("data")])("is awaited by the services of a rebuilt cluster: %j", (volume) => {
+    const c = migrating(volume);
+    endMigration(c);
+    const backups = c.marathon.state.backups.all;
+    loseFirstAgent(c, "TASK_GONE_BY_OPERATOR");
+    c.agents.splice(0, 3, { ...c.agents[0], id: "new", hostname: "new" });
+    c.store.set(storeKeys.volumeRecovery, encodeUtf8('{"lostHosts":["host-0"]}'));
+    c.restart();
+    const check = () => {
+      c.advance(20_000);
+      c.dispatch({ kind: "backupsChecked", listing: { backups, recorded: 0 } });
+      c.advance(20_000);
+    };
+    check();
+    expect([up(c), causeOf(c, "waitsForMigration", "/shop/web")?.migration]).toEqual([[], "/shop/migrate"]);
+    finishAll(c);
+    check();
+    expect(up(c)).toEqual(["db", "migrate"]);
+    endMigration(c);
     expect(up(c)).toEqual(["db", "web"]);
   });
 
