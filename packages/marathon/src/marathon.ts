@@ -53,6 +53,7 @@ import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { readStoredRecords, type StoredRecords } from "./stored-records.ts";
 import { log, setTimer, Turn } from "./turn.ts";
+import { awaitMissingData } from "./volume-backups/recover-volumes.ts";
 import { onBackupsChecked } from "./volume-backups/run-schedule.ts";
 import { confirmListed, reserveFromOffers } from "./volume-operations/reserve-volumes.ts";
 import { onTransferReported } from "./volume-operations/run-operations.ts";
@@ -199,6 +200,7 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
   startIndexingClaims(turn);
   resumeWatchers(turn);
   resumeEndpoints(turn);
+  awaitMissingData(turn);
   for (const instance of [...state.instances.all()]) {
     turn.touchedApps.add(instance.appId);
     if (instance.goal === "Decommissioned") decommission(turn, instance);

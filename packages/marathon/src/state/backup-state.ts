@@ -61,11 +61,13 @@ export interface BackupState {
   recoverySinceMs?: number | undefined;
   /** When the recovery last tried to restore each volume. */
   readonly recoveryAttempts: Map<string, number>;
+  /** The migrations whose data is not back yet. They become due if it is restored, and not if its machine returns. */
+  migrationsWithoutData: readonly string[];
 }
 
 export function newBackupState(
   stored: Pick<BackupState, "openedRepository" | "recovery" | "cleaner" | "check" | "verifications">,
 ): BackupState {
   const catalog = { all: undefined, byTarget: new Map(), latest: new Map(), recorded: 0, unlisted: [] };
-  return { ...catalog, checkedAtMs: 0, timings: new Map(), ...stored, recoveryAttempts: new Map() };
+  return { ...catalog, checkedAtMs: 0, timings: new Map(), ...stored, recoveryAttempts: new Map(), migrationsWithoutData: [] };
 }

@@ -17,6 +17,14 @@ export function withDependencies(root: Root, migration: App): readonly App[] {
   return [...found];
 }
 
+/** Returns the migrations that are one of these apps, or depend on one. */
+export function migrationsAbove(root: Root, appIds: readonly string[]): readonly App[] {
+  const [ids, groups] = [new Set(appIds), new Set(appIds.map(topGroupOf))];
+  return [...root.apps.values()]
+    .filter(({ id, lifecycle, instances }) => lifecycle === "once" && instances > 0 && groups.has(topGroupOf(id)))
+    .filter((app) => withDependencies(root, app).some(({ id }) => ids.has(id)));
+}
+
 /** Returns the first of the migrations that an app depends on directly. */
 export function migrationAmong(root: Root, app: App, migrations: Iterable<string>): string | undefined {
   const wanted = wantedBy(root, app);
@@ -27,9 +35,9 @@ export function migrationAmong(root: Root, app: App, migrations: Iterable<string
 
 /** Returns the migration that must succeed before the next task starts. A run may have to repair the cause of its failure. */
 export function awaitedMigration(state: MarathonState, spec: App): App | undefined {
-  const { root, dueMigrations } = state;
-  const app = dueMigrations.size > 0 ? root.apps.get(spec.runOf ?? spec.id) : undefined;
-  const migration = app && root.apps.get(migrationAmong(root, app, dueMigrations) ?? "");
+  const { root, dueMigrations, backups } = state;
+  const app = dueMigrations.size + backups.migrationsWithoutData.length > 0 ? root.apps.get(spec.runOf ?? spec.id) : undefined;
+  const migration = app && root.apps.get(migrationAmong(root, app, [...dueMigrations, ...backups.migrationsWithoutData]) ?? "");
   return migration && spec.runOf !== undefined && hasFailed(state, migration) ? undefined : migration;
 }
 

@@ -94,9 +94,13 @@ export function repeatMigration(turn: Turn, app: App): void {
 }
 
 export function releaseDependants(turn: Turn, migrationId: string): void {
-  const { dueMigrations, queue, root, revive } = turn.state;
-  if (!dueMigrations.delete(migrationId)) return;
+  if (!turn.state.dueMigrations.delete(migrationId)) return;
   turn.persist(storeKeys.dueMigration(migrationId), undefined);
+  wakeDependants(turn, migrationId);
+}
+
+export function wakeDependants(turn: Turn, migrationId: string): void {
+  const { queue, root, revive } = turn.state;
   for (const id of queue.keys()) {
     const app = root.apps.get(specOf(turn.state, id)?.runOf ?? id);
     if (app && migrationAmong(root, app, [migrationId])) resetDelay(turn, id);

@@ -31,7 +31,9 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   const running = due.find(({ id }) => state.instances.tallyOf(id).running > 0);
   if (running) return putMessage(turn, record, `Running the migration ${running.id}`);
   const users = [...record.stops, ...(record.dependants ?? [])].flatMap((id) => state.root.apps.get(id) ?? []);
-  const down = users.filter((app) => isDown(turn, record, app));
+  // The restore of other data may take hours, and awaits the app itself.
+  const needsOtherData = (app: App): boolean => !record.migrations && !!awaitedMigration(state, app);
+  const down = users.filter((app) => isDown(turn, record, app) && !needsOtherData(app));
   const [awaited] = [...down.filter((app) => !awaitedMigration(state, app)), ...due, ...down];
   if (!awaited) return endOperation(turn, record, "done");
   const lost = missingHostData(state, awaited);

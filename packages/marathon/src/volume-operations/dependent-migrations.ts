@@ -2,9 +2,8 @@
 import { decommission } from "../instances/update-instance.ts";
 import type { VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
-import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { hasFailed } from "../state/completions.ts";
-import { migrationAmong, withDependencies } from "../state/due-migrations.ts";
+import { migrationAmong, migrationsAbove } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { releaseDependants, repeatMigration } from "../versions/record-completion.ts";
@@ -16,11 +15,8 @@ type Operation = Pick<VolumeOperationRecord, "kind" | "sets" | "request" | "copi
 export function migrationsOfData(state: MarathonState, { kind, sets, copiedFrom }: Operation): readonly App[] {
   if ((kind !== "restore" && kind !== "import") || copiedFrom) return [];
   const replaced = sets.filter(({ parts }) => parts.some(({ source, uuid }) => source?.kind !== "copy" || source.uuid !== uuid));
-  const users = new Set(usersOf(state, replaced).map(({ id }) => id));
-  const groups = new Set([...users].map(topGroupOf));
-  return [...state.root.apps.values()]
-    .filter(({ id, lifecycle, instances }) => lifecycle === "once" && instances > 0 && groups.has(topGroupOf(id)))
-    .filter((app) => withDependencies(state.root, app).some(({ id }) => users.has(id)));
+  const users = usersOf(state, replaced).map(({ id }) => id);
+  return migrationsAbove(state.root, users);
 }
 
 /** The services were rolled back after such a failure, and the restore is likely to undo what the migration has done. */
