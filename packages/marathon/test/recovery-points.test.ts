@@ -297,3 +297,10 @@ it.each([
   const { status } = c.http("POST", route, { kind: "download", target, path });
   expect([transfer(c) ?? status]).toMatchObject([expected]);
 });
+
+it("does not let one group's backups take all transfers of an agent", () => {
+  const ids = ["/shop/a", "/shop/b", "/shop/c", "/blog/a"];
+  const c = running(...ids.map((id) => mounting(id, own("data"))));
+  const operations = ids.map((target) => start(c, { kind: "backup", target }));
+  expect([...c.transfers.values()].map(({ operationId }) => operations.indexOf(operationId))).toEqual([0, 1, 3]);
+});

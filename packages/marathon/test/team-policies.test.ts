@@ -392,6 +392,29 @@ describe("a team's share", () => {
     expect(ann("DELETE", "/v2/apps/eng/a0?force=true").status).toBe(200);
   });
 
+  it("leaves launch tokens to the others", () => {
+    const { c, ann, otto } = teams(policies());
+    Object.assign(c.marathon.state.config, { launchTokens: 10, launchTokenRefreshIntervalMs: 600_000 });
+    c.advance(31_000);
+    c.outcome = ({ task_id }) => (task_id.value.startsWith("eng") ? [] : ["TASK_RUNNING"]);
+    ann("POST", "/v2/apps", sleepApp("/eng/slow", 30, { cpus: 0.01, mem: 32 }));
+    c.advance(20_000);
+    otto("POST", "/v2/apps", sleepApp("/ops/web", 2));
+    c.advance(20_000);
+    expect([c.tasks.size, c.running("/ops/web").length]).toEqual([12, 2]);
+  });
+
+  it("leaves host ports to the others", () => {
+    const { c, ann, otto } = teams(policies());
+    const ports = { portDefinitions: Array.from({ length: 100 }, () => ({ port: 0 })), constraints: [["hostname", "IS", "host-0"]] };
+    ann("POST", "/v2/apps", sleepApp("/eng/web", 10, ports));
+    c.advance(20_000);
+    expect(ann("GET", "/v2/apps/eng/web/explain").text).toContain("kept for other teams");
+    otto("POST", "/v2/apps", sleepApp("/ops/web", 1, ports));
+    c.advance(20_000);
+    expect([c.running("/eng/web").length, c.running("/ops/web").length]).toEqual([9, 1]);
+  });
+
   it("leaves service ports to the others", () => {
     const { c, ann, otto } = teams(policies());
     Object.assign(c.marathon.state.config, { localPortMin: 10_000, localPortMax: 10_100 });

@@ -19,3 +19,12 @@ test("reports the HTTP request rate of each service that asks for it, including 
   nowMs = 10_000;
   expect(rates.take()).toEqual({ "/busy": 0 });
 });
+
+test("reports the rates of a team after those of another have reached the limit", () => {
+  let nowMs = 0;
+  const rates = new RequestRates(() => nowMs);
+  for (let i = 0; i <= 2_000; i++) rates.update(i < 2_000 ? `/eng/${i}` : "/ops/web", { countsRequests: true });
+  nowMs = 5000;
+  const ids = Object.keys(rates.take());
+  expect([ids.length, ids.includes("/ops/web")]).toEqual([2_000, true]);
+});

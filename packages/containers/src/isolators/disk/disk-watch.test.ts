@@ -118,3 +118,16 @@ test("measures a persistent volume separately, against its own size", async () =
   disk.remove("c");
   expect([disk.usage("c").volumes, disk.limitation("c")]).toEqual([undefined, undefined]);
 });
+
+test("lets the next container clean up an overfull volume, but not enlarge it", async () => {
+  const disk = watch(true);
+  const volumes = [{ hostPath: sandbox("volume", 3), containerPath: "data", isPersistent: true, sizeMiB: 2 }];
+  disk.add({ containerId: "writer", sandboxDir: sandbox("writer"), volumes });
+  await expect.poll(() => disk.limitation("writer")).toBeDefined();
+  disk.remove("writer");
+  disk.add({ containerId: "next", sandboxDir: sandbox("next"), volumes });
+  await expect.poll(() => disk.usage("next").volumes[0].usedBytes).toBeDefined();
+  expect(disk.limitation("next")).toBeUndefined();
+  sandbox("volume", 5);
+  await expect.poll(() => disk.limitation("next")).toBeDefined();
+});
