@@ -139,7 +139,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       removeDelayMs: flags.docker_remove_delay,
       sandboxDirectory: flags.sandbox_directory,
       config: flags.docker_config,
-      imageGc: imageGcFlag(flags.image_gc_config),
+      imageGc: { ...imageGcFlag(flags.image_gc_config), minFreeBytes: flags.min_free_disk },
     },
     dns: { resolverDir: resolverDirOf(flags.resolver_dir), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
     streamHeartbeatMs: flags.http_heartbeat_interval,

@@ -362,7 +362,7 @@ export const agentFlags = [
     "image_gc_config",
     "content",
     undefined,
-    "When to remove unused images that this agent has pulled, as JSON or the path of a JSON file. Without this flag, only `PRUNE_IMAGES` removes images",
+    "When to remove unused images that this agent has pulled, as JSON or the path of a JSON file. Without this flag, only `PRUNE_IMAGES` and `--min_free_disk` remove images",
   ),
   flag("docker_stop_timeout", "duration", "0ns", "Time to wait after stopping a Docker container before killing it"),
   flag(

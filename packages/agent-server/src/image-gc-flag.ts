@@ -6,7 +6,7 @@ import { flags } from "@mesolite/wire";
 const example = '{"image_disk_headroom":0.1,"image_disk_watch_interval":{"nanoseconds":60000000000}}';
 
 /**
- * Parses `--image_gc_config`. Without the flag, images are removed only on request.
+ * Parses `--image_gc_config`.
  * @throws StartError
  */
 export function imageGcFlag(text: string | undefined): ImageGcConfig {

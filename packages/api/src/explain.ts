@@ -115,7 +115,14 @@ const mismatchSchema = union(
       "The offer has too little of a scalar resource.",
     ),
     object(
-      { reason: literal("InsufficientPorts"), wanted, available, missing: missingPorts, ...mismatchText },
+      {
+        reason: literal("InsufficientPorts"),
+        wanted,
+        available,
+        missing: missingPorts,
+        areKept: boolean("Whether the free ports are kept for teams that have fewer.").optional(),
+        ...mismatchText,
+      },
       "The offer does not contain the required ports.",
     ),
     object(

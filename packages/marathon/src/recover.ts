@@ -141,6 +141,7 @@ export function recoverState(
     returnedAgents: new Set(),
     reconcilesFromMs: 0,
     usedLaunchTokens: 0,
+    launchTokensByRole: new Map(),
     isSubscribed: false,
     missing: { sinceMs: new Map() },
     hasRegistered: false,

@@ -406,13 +406,16 @@ describe("a team's share", () => {
 
   it("leaves host ports to the others", () => {
     const { c, ann, otto } = teams(policies());
-    const ports = { portDefinitions: Array.from({ length: 100 }, () => ({ port: 0 })), constraints: [["hostname", "IS", "host-0"]] };
+    const ports = {
+      portDefinitions: Array.from({ length: 20 }, () => ({ port: 0 })),
+      constraints: [["hostname", "IS", "host-0"]],
+    };
     ann("POST", "/v2/apps", sleepApp("/eng/web", 10, ports));
     c.advance(20_000);
     expect(ann("GET", "/v2/apps/eng/web/explain").text).toContain("kept for other teams");
     otto("POST", "/v2/apps", sleepApp("/ops/web", 1, ports));
     c.advance(20_000);
-    expect([c.running("/eng/web").length, c.running("/ops/web").length]).toEqual([9, 1]);
+    expect([c.running("/eng/web").length, c.running("/ops/web").length]).toEqual([5, 1]);
   });
 
   it("leaves service ports to the others", () => {

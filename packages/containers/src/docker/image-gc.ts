@@ -8,8 +8,10 @@ import type { RemoveLater } from "./remove-later.ts";
 
 /** The parsed `--image_gc_config`. */
 export interface ImageGcConfig {
-  /** The fraction of the disk to keep free. With 0, images are removed only on request. */
+  /** The fraction of the disk to keep free. */
   readonly headroom: number;
+  /** `--min_free_disk`. No task starts with less, so images are removed below twice this much, whatever the headroom. */
+  readonly minFreeBytes?: number | undefined;
   readonly intervalMs: number;
   readonly excludedImages: readonly string[];
 }
@@ -114,9 +116,7 @@ export class ImageGc {
     if (this.#isChecking) return;
     this.#isChecking = true;
     try {
-      const { headroom } = this.#options;
-      const isShort = async (): Promise<boolean> => headroom > 0 && (await this.#freeFraction()) < headroom;
-      await this.#run([], nowMs - minIdleMs, isShort);
+      await this.#run([], nowMs - minIdleMs, () => this.#isShort());
     } catch (error) {
       this.#warn(`Cannot remove unused images: ${errorMessage(error)}`);
     } finally {
@@ -176,13 +176,15 @@ export class ImageGc {
     return true;
   }
 
-  async #freeFraction(): Promise<number> {
+  async #isShort(): Promise<boolean> {
+    const { headroom, minFreeBytes = 0 } = this.#options;
+    if (headroom === 0 && minFreeBytes === 0) return false;
     type Info = { readonly DockerRootDir: string; readonly DriverStatus?: readonly (readonly string[])[] | null };
     const { DockerRootDir, DriverStatus } = await this.#engine.call<Info>({ method: "GET", path: "/info" });
     const usesContainerd = DriverStatus?.some(([, value]) => value?.startsWith("io.containerd.snapshotter"));
     const ofContainerd = usesContainerd ? await statfs(containerdRoot).catch(() => undefined) : undefined;
-    const { bavail, blocks } = ofContainerd ?? (await statfs(DockerRootDir));
-    return blocks === 0 ? 1 : bavail / blocks;
+    const { bavail, blocks, bsize } = ofContainerd ?? (await statfs(DockerRootDir));
+    return bavail < Math.max(headroom * blocks, Math.min((2 * minFreeBytes) / bsize, blocks / 10));
   }
 
   #list(): Promise<readonly ListedImage[]> {

@@ -386,7 +386,7 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
   const obstacle = volumeObstacle(state, app);
   // `dataCauses` reports a lost volume.
   if (obstacle && obstacle.why !== "lost") causes.push({ kind: "namedVolume", ...obstacle });
-  if (launchTokensLeft(state) <= 0) causes.push({ kind: "noLaunchTokens" });
+  if (launchTokensLeft(state, app.role) <= 0) causes.push({ kind: "noLaunchTokens" });
   if (causes.length > 0) return causes;
   if (places) return places;
   if (entry.stats.processed > 0) return [{ kind: "offersDoNotFit" }];

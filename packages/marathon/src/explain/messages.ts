@@ -395,6 +395,7 @@ export function mismatchText(mismatch: Mismatch): string {
     case "InsufficientNetworkBandwidth":
       return `not enough ${scalarNames[mismatch.reason]} (needs ${mismatch.wanted}, offered ${mismatch.available})`;
     case "InsufficientPorts":
+      if (mismatch.areKept) return "the last host ports are kept for other teams";
       return mismatch.missing.length > 0
         ? `${portList(mismatch.missing)} ${plural(mismatch.missing.length, "is", "are")} in use or outside the agent's port ranges`
         : `not enough ports (needs ${mismatch.wanted}, offered ${mismatch.available})`;

@@ -39,8 +39,8 @@ export function launchGangs(turn: Turn, round: MatchRound, maxAttempts: number, 
     const ahead = counts.get(spec.role) ?? 0;
     if (ahead === maxGangs) continue;
     counts.set(spec.role, ahead + 1);
-    if (round.attempts > maxAttempts || launchTokensLeft(turn.state) <= 0) return;
-    if (matchProgress.isFinished(keyOf(spec))) continue;
+    if (round.attempts > maxAttempts) return;
+    if (launchTokensLeft(turn.state, spec.role) <= 0 || matchProgress.isFinished(keyOf(spec))) continue;
     launchGang(turn, round, spec, matchEarlier);
     matchProgress.finish(keyOf(spec));
   }

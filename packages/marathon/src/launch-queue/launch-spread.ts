@@ -41,7 +41,12 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
   const { matchProgress } = state;
   const scheduled = scheduledOf(turn, round, app);
   const key = keyOf(app);
-  if (scheduled.length === 0 || launchTokensLeft(state) <= 0 || round.attempts > maxAttempts || matchProgress.isFinished(key))
+  if (
+    scheduled.length === 0 ||
+    launchTokensLeft(state, app.role) <= 0 ||
+    round.attempts > maxAttempts ||
+    matchProgress.isFinished(key)
+  )
     return false;
   const stats = queueEntry(turn, app.id).stats;
   const placed = placedOf(turn, round, app);
@@ -53,7 +58,7 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
   );
   const choice = new EvenChoice(fields, placed, offers, placeOfOffer);
   const used = new Set<string>();
-  while (scheduled.length > 0 && launchTokensLeft(state) > 0 && (round.attempts <= maxAttempts || used.size === 0)) {
+  while (scheduled.length > 0 && launchTokensLeft(state, app.role) > 0 && (round.attempts <= maxAttempts || used.size === 0)) {
     const [instance, offer] = [scheduled[0], choice.best()];
     if (!offer) matchProgress.finish(key);
     if (!instance || !offer) break;

@@ -1,3 +1,4 @@
+import { countLaunchTokens } from "../state/launch-limits.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
@@ -8,12 +9,13 @@ import { setTimer, type Turn } from "../turn.ts";
 export function refreshLaunchTokens(turn: Turn): void {
   const { config } = turn.state;
   turn.state.usedLaunchTokens = 0;
+  turn.state.launchTokensByRole.clear();
   reviveIfThrottled(turn);
   setTimer(turn, "launch-tokens", turn.nowMs + config.launchTokenRefreshIntervalMs, { kind: "launchTokens" });
 }
 
-export function returnLaunchToken(turn: Turn): void {
-  turn.state.usedLaunchTokens = Math.max(0, turn.state.usedLaunchTokens - 1);
+export function returnLaunchToken(turn: Turn, role: string): void {
+  countLaunchTokens(turn.state, role, -1);
   reviveIfThrottled(turn);
 }
 

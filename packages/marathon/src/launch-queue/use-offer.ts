@@ -21,7 +21,7 @@ import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { withPendingReferences } from "../secrets/pending-secrets.ts";
 import { restrictedPortLabels } from "../services/published-definition.ts";
-import { launchTokensLeft, maxInstancesPerOffer } from "../state/launch-limits.ts";
+import { countLaunchTokens, launchTokensLeft, maxInstancesPerOffer } from "../state/launch-limits.ts";
 import { replacementIdOf } from "../state/move-state.ts";
 import { newerCopyOf } from "../state/newer-copies.ts";
 import { operationBlocking } from "../state/volume-operation-state.ts";
@@ -101,7 +101,7 @@ export function launchCount({ tasks, groups }: OfferUse): number {
 
 /** Whether the launch limits allow another task on this offer. */
 export function canLaunchMore({ state }: Turn, use: OfferUse): boolean {
-  return launchCount(use) < maxInstancesPerOffer(state) && launchTokensLeft(state) > 0;
+  return launchCount(use) < maxInstancesPerOffer(state) && launchTokensLeft(state, use.offer.allocation_info?.role) > 0;
 }
 
 /** @param hosts for a member of a gang, the host of each rank */
@@ -141,7 +141,7 @@ export function launch(
   } else tasks.push(withLabels(withHostName(turn, taskOf(numbered(app, instance)), app, instance), marks));
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);
-  state.usedLaunchTokens++;
+  countLaunchTokens(state, app.role, 1);
   state.counters["tasks.launched"]++;
   round.attempts += attemptsPerLaunch;
   if (instance.replica !== undefined) round.attempts += state.instances.countOf(app.id) / replicasPerAttempt;

@@ -10,22 +10,24 @@ import {
 } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
+import { hasLiveTask } from "../model/instance.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
 import { usesImage } from "../runspec/app/app-networks.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, reservedMiB } from "../runspec/app/resident.ts";
+import { teamRoleOf } from "../runspec/team-role.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
 import { dependsOnPlaced, meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
 import { growthShortfalls } from "./growth-shortfalls.ts";
 import { networkMismatches } from "./network-mismatches.ts";
-import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
+import { type OfferPool, type PortRange, reservedRole, unreserved } from "./offer-pool.ts";
 import { hostDataMismatches } from "./pinned-hosts.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 import { platformMismatches } from "./platform-mismatches.ts";
-import { matchPorts, type PortMatch } from "./port-match.ts";
+import { matchPorts, portCount, type PortMatch } from "./port-match.ts";
 
 export interface Match {
   /** For the uploads in named volumes, by container path. */
@@ -98,8 +100,10 @@ export function matchOffer(
   const disks = matchDisks(volumes.filter(isOnOwnDisk), pool.disks());
   if (!disks.ok) found.push({ reason: "InsufficientDisk", wanted: disks.wanted, available: disks.available });
   found.push(...growthShortfalls(app, pool));
-  const ports = matchPorts(portsOf(app), pool.portRanges(roles), context.random);
+  const ranges = pool.portRanges(roles);
+  const ports = matchPorts(portsOf(app), ranges, context.random);
   if (!ports.ok) found.push(portShortage(ports));
+  else if (pool.instanceId === undefined) found.push(...keptPorts(app, offer, hostPortsOf(ports).length, ranges, context));
   // A task whose volume exists has no other agent to go to.
   const isPinned = context.namedVolumes && hasNamedVolumes(app) && named.length < volumeNamesOf(app).length;
   if (pool.instanceId === undefined && !isPinned && isScarce(app, offer, context.config))
@@ -153,6 +157,20 @@ export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {
 
 export function portShortage({ wanted, available, missing }: Extract<PortMatch, { ok: false }>): Mismatch {
   return { reason: "InsufficientPorts", wanted, available, missing };
+}
+
+/** A tenth of an agent's default range. */
+const keptPortCount = 100;
+
+/** The last host ports of an agent are kept for the teams that have few of them. */
+function keptPorts(app: App, offer: Offer, wanted: number, ranges: readonly PortRange[], context: MatchContext): Mismatch[] {
+  const available = portCount(ranges);
+  if (wanted === 0 || available - wanted >= keptPortCount || teamRoleOf(context.config, app.id) === undefined) return [];
+  const own = context.hostData?.instances
+    .onAgent(offer.agent_id.value)
+    .filter((one) => one.role === app.role && hasLiveTask(one));
+  const held = (own ?? []).reduce((sum, { task }) => sum + (task?.hostPorts.length ?? 0), 0);
+  return held + wanted > keptPortCount ? [{ reason: "InsufficientPorts", wanted, available, missing: [], areKept: true }] : [];
 }
 
 function isOnOwnDisk({ type }: PersistentVolume): boolean {

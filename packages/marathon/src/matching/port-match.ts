@@ -14,7 +14,7 @@ export function matchPorts(ports: readonly AppPort[], ranges: readonly PortRange
   const fixed = ports.flatMap((port) => port.hostPort || []);
   const missing = fixed.filter((port) => !ranges.some((range) => port >= range.begin && port <= range.end));
   const dynamic = ports.filter((port) => port.hostPort === 0).length;
-  const available = ranges.reduce((sum, range) => sum + range.end - range.begin + 1, 0);
+  const available = portCount(ranges);
   const wanted = fixed.length + dynamic;
   if (missing.length > 0 || wanted > available) return { ok: false, wanted, available, missing };
   const chosen = dynamic > 0 ? choose(dynamic, ranges, available, new Set(fixed), random) : [];
@@ -40,6 +40,10 @@ function choose(
     if (!fixed.has(port)) chosen.push(port);
   }
   return chosen.sort((a, b) => a - b);
+}
+
+export function portCount(ranges: readonly PortRange[]): number {
+  return ranges.reduce((sum, range) => sum + range.end - range.begin + 1, 0);
 }
 
 function portAt(ranges: readonly PortRange[], index: number): number {

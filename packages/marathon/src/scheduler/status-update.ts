@@ -114,7 +114,7 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
       recordPreemption(turn, instance, isStoppedByShutdown(status) ? machineShutdownText : "The agent is being drained");
     else recordFailure(turn, own, moved, status);
   }
-  if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn);
+  if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn, next.role);
   settle(turn, instance, next, status);
   if (isDrained(status)) forgetAgent(turn.state, next.agent?.agentId ?? "");
 }

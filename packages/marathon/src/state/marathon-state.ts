@@ -123,6 +123,7 @@ export interface MarathonState {
   /** Reconciliation waits until this time, because the master is busy with returning agents. */
   reconcilesFromMs: number;
   usedLaunchTokens: number;
+  readonly launchTokensByRole: Map<string, number>;
   isSubscribed: boolean;
   missing: MissingAgents;
   /** Whether a master has accepted a subscription since this core started. */

@@ -122,9 +122,9 @@ function searchText(state: MarathonState, record: VolumeOperationRecord): string
   );
   const subject = to ? `${machineOf(to)} has no room` : `No ${kind === "move" ? "other " : ""}agent has room`;
   const sentences = [`${subject} for the new volumes and their users: ${examples.join("; ") || "nothing was offered"}`];
-  if (to && to.agentId === homeOf(record)?.agentId) sentences.push("Choose another agent with --to");
   if (hasManyOldCopies(state, record)) sentences.push("If the team is at its quota, delete old copies of the volumes");
   else if (!keepsSizes(record)) sentences.push("The new volumes must also fit the team's quota");
+  if (to && to.agentId === homeOf(record)?.agentId) sentences.push("If the agent is full, choose another with --to");
   return sentences.join(". ");
 }
 

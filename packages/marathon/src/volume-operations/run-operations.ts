@@ -3,7 +3,7 @@
  * run, stop the users, copy the last changes, switch, and start the users. Nothing writes to the old volumes but their users, and
  * no user gets the new ones before the switch. A failure at any step therefore only has to discard the new volumes.
  */
-import { unreachable } from "@mesolite/base";
+import { isWithinShare, unreachable } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { TransferReportedEvent } from "../messages.ts";
@@ -17,6 +17,7 @@ import {
   readsBackup,
   type VolumeOperationRecord,
 } from "../model/volume-operation.ts";
+import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { isRunSpecId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { isKillRequested } from "../state/kill-state.ts";
@@ -38,7 +39,7 @@ import { companionsOf, instanceSet, isAgentDown, keyOf, liveUsersOf, namedSet, u
 
 /** Only timeouts and retries wait for this timer. Everything else continues in the step of its event. */
 const checkIntervalMs = 1_000;
-/** The limit for each of backups and other transfers. More would only compete for the same disk. */
+/** A team's limit for each kind of transfer. More would only compete for the same disk. */
 const maxTransfersPerAgent = 2;
 /** While the users run, the retries outlast the restart of a machine. While they are stopped, every retry is downtime. */
 const retryDelaysMs = [500, 2_000, 5_000, 15_000, 30_000, 60_000, 60_000];
@@ -131,11 +132,12 @@ function runTransfers(turn: Turn, record: VolumeOperationRecord): boolean {
   if (record.order || nowMs < (record.retryAtMs ?? 0)) return false;
   const agentId = workerOf(record);
   const similar = state.volumeOperations.find("agent", agentId).filter((other) => other.kind === kind);
+  const own = similar.filter((other) => topGroupOf(other.sets[0]?.owner ?? "") === topGroupOf(record.sets[0]?.owner ?? ""));
   if (
     step === "copying" &&
     passes === 0 &&
     !["export", "import", "download"].includes(kind) &&
-    similar.length >= maxTransfersPerAgent
+    !isWithinShare(own.length, similar.length, maxTransfersPerAgent)
   ) {
     putMessage(turn, record, "Waiting for other transfers on the same agent");
     return false;

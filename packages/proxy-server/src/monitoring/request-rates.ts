@@ -1,4 +1,5 @@
 import { type ServiceDefinition, watchProtocol } from "@mesolite/api";
+import { inTurns } from "@mesolite/base";
 import type { Traffic } from "../traffic.ts";
 
 /** A shorter period would give a noisy rate. It is below the report interval, so that every regular report has rates. */
@@ -36,7 +37,7 @@ export class RequestRates {
   take(): Record<string, number> | undefined {
     const nowMs = this.#nowMs();
     const rates: [string, number][] = [];
-    for (const [id, counter] of this.#counters) {
+    for (const [id, counter] of inTurns(this.#counters, ([service]) => service.split("/")[1])) {
       if (rates.length === watchProtocol.maxRequestRates) break;
       if (nowMs - counter.sinceMs < minPeriodMs) continue;
       rates.push([id, (counter.requests * 1000) / (nowMs - counter.sinceMs)]);

@@ -37,6 +37,8 @@ interface Entry extends Measured {
   readonly external: ExternalStorage | undefined;
   /** The part of `usedBytes` that is in the external storage. */
   readonly externalBytes?: number | undefined;
+  /** What the volume may hold, if an earlier container has left it above its limit. */
+  readonly inheritedBytes?: number | undefined;
 }
 
 const mib = 2 ** 20;
@@ -51,6 +53,8 @@ export class DiskWatch {
   readonly #entries = new Map<string, Entry>();
   /** The entry keys of each container's persistent volumes, if it has any. */
   readonly #volumes = new Map<string, readonly string[]>();
+  /** The volumes that were last measured above their limit. The next container may stay there, so that it can delete files. */
+  readonly #overfull = new Set<string>();
   readonly #lanes: Readonly<Record<Lane, DuShell>>;
   readonly #busy = new Set<Lane>();
   readonly #timer: NodeJS.Timeout;
@@ -129,8 +133,8 @@ export class DiskWatch {
   }
 
   #limitationOf(key: string, what: string): Limitation | undefined {
-    const { limitBytes = Infinity, usedBytes = 0 } = this.#entries.get(key) ?? {};
-    if (!this.#options.enforce || usedBytes <= limitBytes) return undefined;
+    const { limitBytes = Infinity, usedBytes = 0, inheritedBytes = 0 } = this.#entries.get(key) ?? {};
+    if (!this.#options.enforce || usedBytes <= Math.max(limitBytes, inheritedBytes)) return undefined;
     const used = Math.ceil(usedBytes / mib) * mib; // Round up, so that the message never shows usage equal to the limit.
     return {
       reason: "REASON_CONTAINER_LIMITATION_DISK",
@@ -189,7 +193,17 @@ export class DiskWatch {
     if (!entry) return;
     this.#entries.delete(key);
     const { intervalMs } = this.#options;
-    this.#entries.set(key, { ...entry, externalBytes, ...afterMeasuring(entry, usedBytes, { ...times, intervalMs }) });
+    const isOverfull = key.includes(" ") && usedBytes > (entry.limitBytes ?? Infinity);
+    const inherits = entry.usedBytes === undefined && this.#overfull.has(entry.directory);
+    const inheritedBytes = isOverfull ? (inherits ? usedBytes + mib : entry.inheritedBytes) : undefined;
+    if (isOverfull) this.#overfull.add(entry.directory);
+    else this.#overfull.delete(entry.directory);
+    this.#entries.set(key, {
+      ...entry,
+      externalBytes,
+      inheritedBytes,
+      ...afterMeasuring(entry, usedBytes, { ...times, intervalMs }),
+    });
     const limitation = this.limitation(key.split(" ", 1)[0] ?? "");
     if (limitation) entry.external?.onLimit(limitation);
   }

@@ -57,7 +57,11 @@ export const mismatch = renderer<Mismatch, "reason">("reason", {
   InsufficientGpus: shortage("gpus"),
   InsufficientNetworkBandwidth: shortage("network_bandwidth"),
   InsufficientPorts: (item) =>
-    item.missing.length > 0 ? `端口 ${item.missing.join("、")} 已被占用，或不在该节点的端口范围内` : shortage("ports")(item),
+    item.areKept
+      ? "剩余的主机端口留给其他团队"
+      : item.missing.length > 0
+        ? `端口 ${item.missing.join("、")} 已被占用，或不在该节点的端口范围内`
+        : shortage("ports")(item),
   DeclinedScarceResources: () => "该节点只留给申请了 GPU 的应用",
 });
 
