@@ -2,6 +2,7 @@
 export const names = [
   "allocation",
   "processes",
+  "batch",
   "neighbours",
   "footprint",
   "idle",

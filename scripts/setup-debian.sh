@@ -8,7 +8,7 @@
 # The engine logs to /var/log/mesolite-dockerd.log, writes /var/run/docker.pid and stores its data in /var/lib/docker.
 set -eu
 
-packages="acl attr bind9-dnsutils busybox ca-certificates chromium chromium-headless-shell conntrack curl default-jdk-headless dnsmasq-base docker-registry docker.io e2fsprogs etcd-client etcd-server fish gcc haproxy iperf3 iproute2 iptables jq lego libc6-dev maven nftables nginx-light openssh-client openssh-server patroni pebble podman postgresql procps prometheus python3 python3-etcd python3-mpi4py python3-pika python3-pip rabbitmq-server rclone redis-server restic rpm rsync rsyslog systemd tcpdump ufw unzip wireguard-go wireguard-tools bzip2 xfsprogs xz-utils zookeeper zsh"
+packages="acl attr bind9-dnsutils busybox ca-certificates chromium chromium-headless-shell conntrack curl default-jdk-headless dnsmasq-base docker-registry docker.io e2fsprogs etcd-client etcd-server fish gcc haproxy iperf3 iproute2 iptables jq lego libc6-dev maven munge nftables nginx-light openssh-client openssh-server patroni pebble podman postgresql procps prometheus python3 python3-etcd python3-mpi4py python3-pika python3-pip rabbitmq-server rclone redis-server restic rpm rsync rsyslog slurm-client slurmctld slurmd systemd tcpdump ufw unzip wireguard-go wireguard-tools bzip2 xfsprogs xz-utils zookeeper zsh"
 log=/var/log/mesolite-dockerd.log
 socket=/var/run/docker.sock
 

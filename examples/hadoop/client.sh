@@ -2,9 +2,10 @@
 # Runs a Hadoop client for the script "hadoop":
 #   client.sh fs -COMMAND ...             access files in HDFS
 #   client.sh put TARGET [OPTION...]      store the files of the archive on standard input
-#   client.sh run                         run the MapReduce job on standard input to completion
+#   client.sh run JOB.xml                 run a MapReduce job to completion
 set -eu
 group=$(dirname "$MARATHON_APP_ID")
+[ "$1" != run ] || group=$(dirname "$group") # The ID of a run is /GROUP/JOB/RUN.
 domain=$(echo "$group" | tr / '\n' | tac | tr '\n' .)
 domain=${domain%.}mesolite.internal
 
@@ -56,9 +57,9 @@ case $1 in
     ;;
   run)
     require resourcemanager 8088
-    cat > "$conf/job.xml"
-    id=$(java org.apache.hadoop.mapred.JobClient -submit "$conf/job.xml" | sed -n 's/^Created job job_//p')
+    id=$(java org.apache.hadoop.mapred.JobClient -submit "$2" | sed -n 's/^Created job job_//p')
     [ -n "$id" ] || exit 1 # The client has already printed the error.
+    trap 'java org.apache.hadoop.mapred.JobClient -kill "job_$id"; exit 143' TERM
     status=UNDEFINED
     while [ "$status" = UNDEFINED ]; do
       sleep 1

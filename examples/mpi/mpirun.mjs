@@ -14,19 +14,22 @@ const job = readArguments(process.argv.slice(2), process.env);
 const wanted = `${job.ranks} ranks with ${job.cpus} CPUs and ${job.memMiB} MiB each`;
 /** Task ID → a function that reports the exit status of the task's daemon to mpirun. */
 const exits = new Map();
+const started = new Set();
 let isPlaced = false;
+let retriesLeft = 10;
+/** Stops the mpirun of the current placement, without ending the job. */
+let abandon = () => {};
 
 const scheduler = new Scheduler({
   master: job.master,
-  // With checkpointing, the ranks keep running while their agent restarts.
-  framework: { name: "mpirun", roles: [job.role], checkpoint: true },
+  // With checkpointing, the ranks keep running while their agent restarts. The timeout lets them outlast a dropped connection.
+  framework: { name: "mpirun", roles: [job.role], checkpoint: true, failoverTimeoutMs: 120_000 },
   ...job.login,
   async onSubscribed() {
     // The master forgets requests when a framework subscribes, for example after a failover.
-    if (isPlaced) return void Promise.all([stopWaiting(), scheduler.reconcile()]);
+    if (isPlaced) return void Promise.all([stopWaiting(), reconcile()]);
     await refuseIfTooLarge();
-    const options = { role: job.role, count: job.ranks, gang: true };
-    if (!isPlaced) void scheduler.request([taskRequest([taskFor(1, { name: "ranks" })], options)]);
+    if (!isPlaced) void requestRanks();
   },
   onOffers(offers) {
     // The master sends a gang's offers in one event, so offers that are too small can be declined immediately.
@@ -37,7 +40,10 @@ const scheduler = new Scheduler({
     if (hosts.length > 0) void run(hosts);
   },
   onUpdate({ task_id, state, message = "no reason given" }) {
-    if (!isTerminal(state)) return;
+    if (!exits.has(task_id.value)) return;
+    if (!isTerminal(state)) return void started.add(task_id.value);
+    // No rank starts before all daemons have, so nothing runs twice.
+    if (/LOST|DROPPED/.test(state) && !started.has(task_id.value) && retriesLeft-- > 0) return placeAgain(message);
     if (state !== "TASK_FINISHED") console.error(`mpirun.mjs: task ${task_id.value} is ${state}: ${message}`);
     exits.get(task_id.value)?.(state === "TASK_FINISHED" ? 0 : 1);
   },
@@ -54,6 +60,26 @@ function reportWaiting() {
   if (isPlaced) return;
   console.error(`mpirun.mjs: waiting for resources for ${wanted}. Run "mesolite explain ${scheduler.frameworkId}" for details.`);
   setTimeout(reportWaiting, 60_000);
+}
+
+function reconcile() {
+  return scheduler.reconcile([...exits.keys()].map((value) => ({ taskId: { value } })));
+}
+
+function requestRanks() {
+  return scheduler.request([taskRequest([taskFor(1, { name: "ranks" })], { role: job.role, count: job.ranks, gang: true })]);
+}
+
+function placeAgain(reason) {
+  console.error(`mpirun.mjs: a launch was lost, so the job waits for new offers: ${reason}`);
+  abandon();
+  for (const [taskId, exit] of exits) {
+    void scheduler.kill({ value: taskId });
+    exit(1);
+  }
+  exits.clear();
+  isPlaced = false;
+  void Promise.all([scheduler.revive(), requestRanks()]);
 }
 
 function stopWaiting() {
@@ -105,13 +131,16 @@ async function run(hosts) {
     const daemon = taskFor(host.ranks, { name: host.name, command: "exec sh mpi-daemon.sh", uris, labels });
     exits.set(daemon.task_id.value, exit);
     void scheduler.launch(host.offers, [daemon]).then((outcome) => {
-      if (outcome.kind === "accepted") return;
+      if (outcome.kind === "accepted" || !exits.has(daemon.task_id.value)) return;
+      // The call may have arrived. If it has not, the master reports the task as lost.
+      if (outcome.kind === "failed") return void reconcile();
       console.error(`mpirun.mjs: cannot launch a task on ${host.ip}: ${outcome.message}`);
       exit(1);
     });
   }
   void stopWaiting();
   const mpirun = startMpirun(hosts, job.words, { ownIp, serverUrl: server.url });
+  abandon = () => mpirun.removeAllListeners("close").kill("SIGKILL");
   mpirun.on("error", ({ message }) => console.error(`mpirun.mjs: ${message}. On Debian: apt install openmpi-bin`));
   // mpirun also receives Ctrl-C. It stops its ranks, and this program exits when mpirun does.
   process.on("SIGINT", () => {}).on("SIGTERM", () => mpirun.kill());

@@ -9,6 +9,6 @@ try:
     workers = json.load(build_opener(ProxyHandler({})).open(url, timeout=10))["workers"]
 except OSError as error:
     sys.exit(f"Cannot reach the Spark master at {url}: {error}")
-own = (os.environ["LIBPROCESS_IP"], int(os.environ["PORT_RPC"]), "ALIVE")
-if own not in [(worker["host"], worker["port"], worker["state"]) for worker in workers]:
+own = (os.environ["MESOS_CONTAINER_IP"], "ALIVE")
+if own not in [(worker["host"], worker["state"]) for worker in workers]:
     sys.exit("This worker is not registered with the Spark master.")

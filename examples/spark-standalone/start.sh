@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs a server of Spark's standalone mode as a Marathon task: start.sh master|worker
-# Each server listens on its agent's address and the task's ports. Workers reach the master at its virtual IP.
+# Runs a part of Spark's standalone mode as a Marathon task: start.sh master|worker|driver [ARGUMENTS...]
+# Each listens on its address in the team's network, and reaches the master at its virtual IP.
 set -eu
 
 fail() {
@@ -10,15 +10,20 @@ fail() {
 
 command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
 
-export SPARK_HOME="$PWD/pyspark" SPARK_LOCAL_IP="$LIBPROCESS_IP" SPARK_DAEMON_MEMORY=192m
+export SPARK_HOME="$PWD/pyspark" SPARK_LOCAL_IP="$MESOS_CONTAINER_IP" SPARK_DAEMON_MEMORY=192m
 # Keep shuffle data in the sandbox, so that it is removed with the task.
 export SPARK_LOCAL_DIRS="$MESOS_SANDBOX/local"
 
 case $1 in
+  driver)
+    shift
+    exec "$SPARK_HOME/bin/spark-submit" --master "spark://$SPARK_MASTER_NAME:7077" --conf spark.driver.host="$MESOS_CONTAINER_IP" \
+      --driver-memory "$((${MARATHON_APP_RESOURCE_MEM%.*} / 2))m" --conf spark.executor.memory=512m --conf spark.log.level=WARN \
+      --conf spark.hadoop.dfs.client.use.datanode.hostname=true "$@"
+    ;;
   master)
-    # The REST server would listen on a port that the task was not allocated.
     export SPARK_MASTER_OPTS=-Dspark.master.rest.enabled=false
-    set -- org.apache.spark.deploy.master.Master --port "$PORT_RPC"
+    set -- org.apache.spark.deploy.master.Master
     ;;
   worker)
     getent hosts "$SPARK_MASTER_NAME" > /dev/null ||
@@ -29,10 +34,10 @@ case $1 in
     cores=${MARATHON_APP_RESOURCE_CPUS%.*}
     heapMiB=$(((${MARATHON_APP_RESOURCE_MEM%.*} - 512) * 2 / 3))
     [ "$cores" -ge 1 ] && [ "$heapMiB" -ge 512 ] || fail "A worker needs cpus of at least 1 and mem of at least 1280."
-    set -- org.apache.spark.deploy.worker.Worker --port "$PORT_RPC" --cores "$cores" --memory "${heapMiB}m" \
+    set -- org.apache.spark.deploy.worker.Worker --cores "$cores" --memory "${heapMiB}m" \
       --work-dir "$MESOS_SANDBOX/work" "spark://$SPARK_MASTER_NAME:7077"
     ;;
 esac
 class=$1
 shift
-exec "$SPARK_HOME/bin/spark-class" "$class" --host "$LIBPROCESS_IP" --webui-port "$PORT_HTTP" "$@"
+exec "$SPARK_HOME/bin/spark-class" "$class" --host "$MESOS_CONTAINER_IP" "$@"

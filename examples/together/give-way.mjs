@@ -1,24 +1,25 @@
 // Fills the cluster with a Spark job, and then runs an MPI job for which Spark must give way.
-import { rmSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { computePi, run, start } from "./run.mjs";
-import { printShares, readState } from "./shares.mjs";
+import { appOf, printShares, readState } from "./shares.mjs";
 
-const busy = `${import.meta.dirname}/busy`;
-writeFileSync(busy, "");
-const spark = start("spark/submit", "--conf", "spark.mesos.role=spark", "slow-sum.py", busy);
+const spark = start("spark/submit", "--name", "driver", "--conf", "spark.mesos.role=spark", "slow-sum.py");
 await Promise.race([spark.exited, lineOf(spark.stdout, "slow-sum has started")]);
 console.log("\nSpark uses every free CPU:");
 await printShares();
 
 const mpi = computePi(2, 20);
-await Promise.race([mpi, tasksOf("mpirun")]);
+await Promise.race([mpi, taskOf("mpi")]);
 console.log("\nSpark has given way to MPI:");
 await printShares();
-await mpi.finally(() => rmSync(busy));
+await mpi.finally(() => finishSpark());
 await spark.exited;
 await run("mesolite", "ps", "--all", "slow-sum");
+
+async function finishSpark() {
+  await run("mesolite", "exec", await taskOf("driver"), "--", "touch", "done");
+}
 
 function lineOf(stream, text) {
   return new Promise((resolve) => {
@@ -26,11 +27,12 @@ function lineOf(stream, text) {
   });
 }
 
-/** Waits until the framework has at least one task. */
-async function tasksOf(framework) {
+/** Waits until a run with this name has a task, and returns the task's ID. */
+async function taskOf(name) {
   for (;;) {
     const { frameworks } = await readState();
-    if (frameworks.some(({ name, tasks }) => name === framework && tasks.length > 0)) return;
+    const task = frameworks.flatMap(({ tasks }) => tasks).find(({ id }) => appOf(id).includes(`/${name}-`));
+    if (task) return task.id;
     await sleep(200, undefined, { ref: false });
   }
 }

@@ -21,8 +21,8 @@ export function run(program, ...args) {
   return start(program, ...args).exited;
 }
 
-/** Runs an MPI job in a role of its own, with one CPU for each rank. */
+/** Runs an MPI job with one CPU for each rank. */
 export function computePi(ranks, millionSteps) {
-  const options = ["--role=mpi", "-n", String(ranks), "--cpus", "1"];
-  return run("mpi/mpirun.mjs", ...options, "/usr/bin/python3", "mpi/pi.py", String(millionSteps));
+  const options = ["-n", String(ranks), "--cpus", "1", "--"];
+  return run("mpi/submit", ...options, "/usr/bin/python3", "mpi/pi.py", String(millionSteps));
 }

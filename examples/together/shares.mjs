@@ -6,14 +6,18 @@ export function readState() {
   return master.connection.get("/state");
 }
 
+/** The task IDs of the app or job /a/b start with "a_b". Those of a job continue with the ID of the run. */
+export function appOf(taskId) {
+  return `/${taskId.replace(/(_\d{14}\w{5})?\.instance-.*/, "").replaceAll("_", "/")}`;
+}
+
 /** Prints each framework's share of the cluster. Marathon's share is split by app. */
 export async function printShares() {
   const { frameworks, slaves } = await readState();
   const holders = new Map();
   for (const { name: framework, tasks } of frameworks) {
     for (const task of tasks) {
-      // The app /a/b has tasks with the name "b.a".
-      const holder = framework === "marathon" ? `/${task.name.split(".").toReversed().join("/")}` : framework;
+      const holder = framework === "marathon" ? appOf(task.id) : framework;
       holders.set(holder, [...(holders.get(holder) ?? []), task]);
     }
   }

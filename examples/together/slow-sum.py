@@ -1,6 +1,5 @@
-"""Adds up 200 numbers slowly, again and again while a file exists, and then once more: slow-sum.py FILE"""
+"""Adds up 200 numbers slowly, again and again until the file "done" exists, and then once more."""
 import os
-import sys
 import time
 
 from pyspark.sql import SparkSession
@@ -16,7 +15,7 @@ spark.sparkContext.range(1, numSlices=1).count()  # Waits for the first executor
 print("slow-sum has started", flush=True)
 numbers = spark.sparkContext.range(200, numSlices=50).map(slowly)
 sums = set()
-while os.path.exists(sys.argv[1]):
+while not os.path.exists("done"):
     sums.add(numbers.sum())
 print("the sum is", *{*sums, numbers.sum()})
 spark.stop()

@@ -10,7 +10,7 @@ interface Task {
   readonly statuses: readonly { readonly timestamp: number }[];
 }
 
-let [servers, giveWay, benefit, isolation, cleanup] = ["", "", "", "", ""];
+let [servers, submit, results, benefit, cleanup, giveWay, isolation]: readonly string[] = [];
 let opened: Promise<ExampleCluster> | undefined;
 let cluster: ExampleCluster;
 let hasServers = false;
@@ -18,8 +18,8 @@ let hasServers = false;
 beforeEach(async (context) => {
   need(context, "netns", "zookeeper", "ufw", "maven", "mpi", "jdk", "pip", "cgroups");
   installSpark();
-  cluster = await (opened ??= openExampleCluster("together"));
-  [servers = "", giveWay = "", benefit = "", isolation = "", cleanup = ""] = cluster.commands;
+  cluster = await (opened ??= openExampleCluster("together", { hasIdleLeader: true }));
+  [servers, submit, results, benefit, cleanup, giveWay, isolation] = cluster.commands;
 }, 1_800_000);
 
 afterAll(async () => (await opened)?.close());
@@ -38,17 +38,22 @@ test("the three servers start on one cluster", async (context) => {
   expect(await cluster.type("mesolite networks")).toContain("/data/default");
 });
 
-test("a Spark job gives way to an MPI gang, and finishes afterwards", async () => {
-  const output = await cluster.type(giveWay, 900_000);
-  const [, shares = ""] = output.split("Spark has given way to MPI:");
-  const apps = hasServers ? ["/data/cassandra", "/data/elasticsearch", "/data/hadoop/datanode"] : [];
-  for (const holder of [...apps, "mpirun"]) expect(shares).toMatch(new RegExp(`^${holder} +\\d`, "m"));
-  expect(output).toMatch(/pi is 3\.141592654[^]*the sum is 19900/);
-  expect(output).toMatch(/^slow-sum .* Preempted for ranks of framework 'mpirun'/m);
-  // At least one executor was launched after the MPI job had started.
-  const lastStartOf = async (framework: string): Promise<number> =>
-    Math.max(...(await tasksOf(framework)).map(({ statuses }) => statuses[0]?.timestamp ?? 0));
-  expect(await lastStartOf("slow-sum")).toBeGreaterThan(await lastStartOf("mpirun"));
+test("Spark and MPI finish while the laptop is off and the leading master dies", async (context) => {
+  context.skip(!hasServers, "the servers were not started");
+  const { laptop, leader, agents } = cluster;
+  const poll = (read: () => Promise<unknown>) => expect.poll(read, { interval: 3_000, timeout: 600_000 });
+  await cluster.type(submit, 600_000);
+  await laptop.powerOff();
+  await poll(() => agents[0].run("mesolite ps")).toMatch(/^etl .* running/m);
+  expect((await agents[0].json("mesolite cluster status --json")).masterLeader).toBe("leader");
+  expect(await agents[0].run("mesolite queue")).toMatch(/^(?=[^]*data\.spark-.*running)(?=[^]*data\.mpi-.*running)/);
+  await leader.powerOff();
+  await poll(async () => (await agents[0].run("mesolite job")).match(/succeeded|failed/g)).toHaveLength(2);
+  await cluster.bootLaptop();
+  const output = await cluster.type(results, 600_000);
+  for (const text of ["Cassandra has {'word': 'be', 'total': 2000}", "pi is 3.141592654", "not 1000\n", '{"total": 2000}'])
+    expect(output).toContain(text);
+  expect(await cluster.type("mesolite job")).not.toContain("failed");
 });
 
 test("batch tasks give way to Spark, which sends no REQUEST", async () => {
@@ -57,18 +62,28 @@ test("batch tasks give way to Spark, which sends no REQUEST", async () => {
   expect(output).toMatch(/batch\.backlog .* Preempted for .*'primes'/);
 });
 
+test("the servers were never restarted, and can be removed", async (context) => {
+  context.skip(!hasServers, "the servers were not started");
+  const { frameworks } = JSON.parse(await cluster.askMaster("/state"));
+  const stopped: readonly Task[] = frameworks.find(({ name }) => name === "marathon").completed_tasks;
+  expect(stopped.map(({ name }) => name).filter((name) => /hadoop|cassandra|elasticsearch/.test(name))).toEqual([]);
+  await cluster.type(cleanup, 600_000);
+});
+
+test("a Spark job gives way to an MPI gang, and finishes afterwards", async () => {
+  const output = await cluster.type(giveWay, 900_000);
+  expect(output).toMatch(/Spark has given way to MPI:[^]*^\/data\/mpi-\w+ +\d/m);
+  expect(output).toMatch(/pi is 3\.141592654[^]*the sum is 19900/);
+  expect(output).toMatch(/^slow-sum .* Preempted for .*mpi-/m);
+  // At least one executor was launched after the first one had stopped.
+  const times = (await tasksOf("slow-sum")).map(({ statuses }) => statuses.map(({ timestamp }) => timestamp));
+  expect(Math.max(...times.map((one) => one[0]))).toBeGreaterThan(Math.min(...times.map((one) => one.at(-1))));
+});
+
 test("greedy tasks do not starve an MPI job", async () => {
   const output = await cluster.type(isolation, 900_000);
   expect(output).toMatch(/greedy\/memory.*[Mm]emory limit exceeded/);
   const [, alone, disturbed] = /The MPI job took (\S+) s, and (\S+) s beside/.exec(output) ?? [];
   // Without isolation the job gets a fifth of the CPU time. The margin allows for other load on this machine.
   expect(Number(disturbed)).toBeLessThan(2.5 * Number(alone));
-});
-
-test("the servers were never restarted, and can be removed", async (context) => {
-  context.skip(!hasServers, "the servers were not started");
-  const { frameworks } = JSON.parse(await cluster.askMaster("/state"));
-  const stopped: readonly Task[] = frameworks[0].completed_tasks;
-  expect(stopped.map(({ name }) => name).filter((name) => !/batch|greedy/.test(name))).toEqual([]);
-  await cluster.type(cleanup, 600_000);
 });

@@ -8,7 +8,15 @@ type Variable = readonly [name: string, description: string];
 export const rankVariables: readonly Variable[] = [
   ["MARATHON_JOB_RANK", "Rank of the task, from 0 to the size minus 1. A retry keeps its rank."],
   ["MARATHON_JOB_SIZE", "Number of ranks of the run."],
-  ["MARATHON_JOB_HOSTS", "Comma-separated host names of all ranks, in rank order. Set only for a gang."],
+  [
+    "MARATHON_JOB_HOSTS",
+    "Comma-separated host names of all ranks, in rank order. This and the following are set only for a gang.",
+  ],
+  ["MARATHON_JOB_ADDRESSES", "Comma-separated addresses or, on a network, DNS names at which the ranks listen."],
+  ["MASTER_{ADDR,PORT}", "Address and a free port of rank 0, for PyTorch."],
+  ["RANK", "The same as `MARATHON_JOB_RANK`."],
+  ["WORLD_SIZE", "The same as `MARATHON_JOB_SIZE`."],
+  ["PET_{MASTER_ADDR,MASTER_PORT,NODE_RANK,NNODES,NPROC_PER_NODE}", "Options of `torchrun`, with one process per GPU."],
 ];
 
 /** Set by Marathon for apps and pods. */

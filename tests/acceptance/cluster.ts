@@ -1,6 +1,6 @@
 // The machines that the scenarios of one test file share. Every server has its own disk, Docker Engine and default-deny firewall.
 // The laptop is behind NAT. It has the contexts `admin`, which is current, and `ann`, a deployer. The neighbour is not a member either,
-// but is in the servers' network. It probes their ports, runs the drivers of Spark and MPI, and hosts the servers that they call.
+// but is in the servers' network. It probes their ports, and hosts the servers that they call.
 import { loadavg } from "node:os";
 import type { ClusterStatus } from "@mesolite/api";
 import { expect, test } from "vitest";
@@ -61,7 +61,7 @@ export function useMachines(servers: readonly Name[], needs: readonly Need[], re
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");
-    const mounts = { neighbour: downloadsOn("neighbour") };
+    const mounts = { laptop: downloadsOn("laptop") };
     machines = await openTestMachines({ directory: scratch.path, names, mounts, releases, diskGiB: 8 });
     Object.assign(on, machines.byName);
     for (const [index, machine] of [on.laptop, on.neighbour].entries()) {

@@ -6,6 +6,7 @@ import { need } from "../support/needs.ts";
 import { repository, runProgram } from "../support/program.ts";
 
 const needs: Record<string, Parameters<typeof need>[1][]> = {
+  batch: ["zookeeper", "cgroupV1", "netns", "slurm"],
   compose: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "redis", "micromamba"],
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
   "large-cluster": ["zookeeper", "cgroupV1", "netns"],

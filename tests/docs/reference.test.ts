@@ -158,7 +158,7 @@ test("a pod container gets the documented variables", async () => {
 });
 
 test("a member of a gang gets the documented variables", () => {
-  const names = Object.keys(rankVariables({ rank: 0, size: 1, hosts: ["h"] }));
+  const names = Object.keys(rankVariables({ rank: 0, size: 1, gang: { hosts: ["h"], addresses: ["h"], port: 1 } }, 0));
   expect(differences(names, namesOf(documented.rankVariables))).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
-import { openTestMachines, parseInitOutput, type TestMachine } from "../support/machines/cluster-machines.ts";
+import { openTestMachines, parseInitOutput, type TestMachine, testNetwork } from "../support/machines/cluster-machines.ts";
 import { enableFirewall } from "../support/machines/firewall.ts";
+import { publicAddressOf } from "../support/machines/hosts.ts";
 import type { Machine } from "../support/machines/machines.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
@@ -13,6 +14,9 @@ export interface ExampleCluster {
   readonly agents: readonly TestMachine[];
   /** It is not a member, cannot resolve the cluster's DNS names, and is the only machine with the examples' downloads. */
   readonly laptop: TestMachine;
+  /** See `hasIdleLeader`. */
+  readonly leader: TestMachine | undefined;
+  bootLaptop(): Promise<void>;
   /** The prefix of the example's IDs. */
   readonly group: string;
   /** The `sh` blocks of the README that `mesolite example` wrote. */
@@ -40,11 +44,16 @@ export interface ExampleClusterOptions {
   readonly hasEngine?: boolean;
   /** The released commit whose command writes the example. */
   readonly writtenBy?: string;
-  /** Whether the firewalls let the laptop connect to tasks. */
-  readonly reachesTasks?: boolean;
+  /** Whether the laptop is in the servers' network instead of behind NAT, and the machines reach each other on all ports. */
+  readonly isNeighbour?: boolean;
+  /** Adds a drained machine, which is the first leader. `agent3` is then not a master. */
+  readonly hasIdleLeader?: boolean;
 }
 
 type Daemons = Pick<ExampleCluster, "agents" | "group" | "crash"> & { readonly curlMaster: string };
+
+/** `expectPrivate`, which needs the engine, probes the tasks from the servers' own network. */
+const isBehindNat = ({ isNeighbour, hasEngine }: ExampleClusterOptions): boolean => !isNeighbour && !hasEngine;
 
 /** Needs root and iproute2. The machines have no internet access, so fill the download cache first. */
 export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
@@ -52,22 +61,26 @@ export async function openExampleCluster(example: string, options: ExampleCluste
   const servers = options.isLocal ? [] : (["agent1", "agent2", "agent3"] as const);
   const machines = await openTestMachines({
     directory: scratch.path,
-    names: [...servers, "laptop"],
+    names: [...servers, "laptop", ...(options.hasIdleLeader ? ["leader"] : [])],
     releases: options.writtenBy ? [options.writtenBy] : [],
     mounts: { laptop: downloadsOn("laptop") },
   });
   const close = (): Promise<void> => machines.close().finally(() => scratch.remove());
   try {
-    const { laptop } = machines.byName;
-    if (!options.isLocal && !options.reachesTasks) {
+    const { laptop, leader } = machines.byName;
+    const bootLaptop = async (): Promise<void> => {
+      await laptop.boot(`${testNetwork}.100`);
+      if (isBehindNat(options)) laptop.host.moveBehindNat([8443]);
+    };
+    if (!options.isLocal) {
       await laptop.powerOff();
-      await laptop.boot(laptop.ip.replace(/\d+$/, "100"));
+      await bootLaptop();
     }
     await laptop.install();
     const agents = servers.map((name) => machines.byName[name]);
     const { curlMaster, ...daemons } = await (options.isLocal
       ? startOnLaptop(laptop, options)
-      : initAndJoin(agents, laptop, options));
+      : initAndJoin(leader ? [leader, ...agents] : agents, laptop, options));
     if (options.writtenBy) await laptop.install(options.writtenBy);
     await laptop.run(`mesolite example ${example}`);
     if (options.writtenBy) await laptop.install();
@@ -75,10 +88,13 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     return {
       ...daemons,
       laptop,
+      leader,
+      bootLaptop,
       commands: commandsIn(readFileSync(laptop.pathOf(`${laptop.home}/${example}/README.md`), "utf8")),
       type: (lines, timeoutMs) => laptop.run(`cd ${example}\n${lines}`, timeoutMs),
       start: (lines) => laptop.start(`cd ${example}\n${lines}`),
-      askMaster: (path, json) => laptop.run(`${curlMaster}${path} -sSf ${json ? `--json '${JSON.stringify(json)}'` : ""}`),
+      askMaster: (path, json) =>
+        daemons.agents[0].run(`${curlMaster}${path} -sSf ${json ? `--json '${JSON.stringify(json)}'` : ""}`),
       close,
     };
   } catch (error) {
@@ -89,28 +105,36 @@ export async function openExampleCluster(example: string, options: ExampleCluste
 }
 
 async function initAndJoin(
-  agents: readonly TestMachine[],
+  servers: readonly TestMachine[],
   laptop: TestMachine,
-  { hasEngine }: ExampleClusterOptions,
+  options: ExampleClusterOptions,
 ): Promise<Daemons> {
-  const [first, ...others] = agents as [TestMachine, ...TestMachine[]];
-  for (const machine of agents) {
+  const { hasEngine, hasIdleLeader, isNeighbour, writtenBy } = options;
+  const [first, ...others] = servers as [TestMachine, ...TestMachine[]];
+  const agents = servers.slice(-3);
+  const setUp = (machine: TestMachine, words: string) =>
+    machine.setUp(!isBehindNat(options) ? words : `${words} --public-address ${publicAddressOf(machine.ip)}`);
+  for (const machine of servers) {
     machine.resources = "cpus:4;mem:6144;disk:16384";
     await machine.install();
     await machine.run("ip route add default dev eth0");
-    await enableFirewall(machine, laptop.ip);
+    await enableFirewall(machine, `${testNetwork}.100`);
+    // The examples of an earlier release also need this rule.
+    if (isNeighbour || writtenBy) await machine.run(`ufw allow from ${testNetwork}.0/26 to any port 1024:65535 proto tcp`);
   }
   if (hasEngine) await first.startEngine();
-  const { masterToken, login, password } = parseInitOutput(await first.setUp("init"));
-  for (const machine of others) await machine.setUp(`join ${masterToken}`);
+  const { masterToken, agentToken, login, password } = parseInitOutput(await setUp(first, "init"));
+  for (const [i, machine] of others.entries()) await setUp(machine, `join ${i < 2 ? masterToken : agentToken}`);
+  if (hasIdleLeader) await first.run("mesolite drain leader");
   await first.run("mesolite team add data --guarantee cpus=8 --limit cpus=32 --preemptible");
   const deployer = await first.json<{ password: string }>("mesolite user add etl --role deployer --group /data --json");
-  await laptop.run(`echo ${deployer.password} | ${login} --principal etl --password-stdin; mesolite context show --ca > ca.pem`);
+  await laptop.run(`echo ${deployer.password} | ${login} --principal etl --password-stdin`);
+  await agents[0].run("mesolite context show --ca > ca.pem");
   const crash = async (): Promise<void> => {
     for (const machine of agents) for (const daemon of ["master", "marathon", "agent"]) machine.signal(daemon, "SIGKILL");
     await laptop.run("sleep 5; until mesolite apps && [ $(mesolite agents | grep -ciw active) = 3 ]; do sleep 2; done");
   };
-  const curlMaster = `curl --location-trusted --cacert ca.pem -u admin:${password} https://${first.ip}:5050`;
+  const curlMaster = `curl --location-trusted --cacert ca.pem -u admin:${password} https://${agents[0].ip}:5050`;
   return { agents, group: "/data", crash, curlMaster };
 }
 

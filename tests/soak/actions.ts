@@ -1,4 +1,5 @@
 // The table of actions. Add a row for each new thing that a user can do to a project.
+import { runArrayDuringFault } from "./batch.ts";
 import { releaseBesideCarelessTeam } from "./careless-team.ts";
 import { edits } from "./edits.ts";
 import * as faults from "./faults.ts";
@@ -35,6 +36,7 @@ export const actions: Readonly<Record<string, Action>> = {
   "ctrl-c": releases.pressCtrlC,
   "fault-in-release": releases.releaseDuringFault,
   "careless-team": releaseBesideCarelessTeam,
+  array: runArrayDuringFault,
   restart: operations.restart,
   scale: operations.scaleAndReturn,
   "set-secret": operations.setSecret,

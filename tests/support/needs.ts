@@ -46,6 +46,8 @@ const missing = {
     spawnSync("mpirun", ["--version"]).status === 0 && spawnSync("/usr/bin/python3", ["-c", "import mpi4py"]).status === 0
       ? undefined
       : "needs Open MPI and mpi4py (package python3-mpi4py)",
+  slurm: () => (existsSync("/usr/sbin/slurmctld") ? undefined : "needs Slurm (packages slurmctld, slurmd and munge)"),
+  torch: () => (existsSync("/usr/bin/torchrun") ? undefined : "needs PyTorch (package python3-torch)"),
   openFiles: () =>
     Number(spawnSync("sh", ["-c", "ulimit -Hn"], { encoding: "utf8" }).stdout) >= 65_535
       ? undefined

@@ -35,6 +35,7 @@ import {
 } from "@mesolite/service";
 import { readAdoptionMark } from "@mesolite/service/adoption-mark";
 import { executor } from "@mesolite/wire";
+import { withOutputs } from "./containers/with-outputs.ts";
 import { agentDirectories } from "./work-dir/agent-directories.ts";
 import { agentHttp } from "./http/agent-http.ts";
 import type { AgentOptions } from "./agent-options.ts";
@@ -145,6 +146,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     log,
   });
   const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
+  const stopping = new AbortController();
+  server.onStop(() => stopping.abort());
   const ownContainers: Containerizer = {
     ...containerizer,
     onExit: (listener) => nested.onExit(listener),
@@ -281,7 +284,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
       authenticate: (request) => authentication?.begin(request),
       detectMaster: () => finder.refresh(),
       ...containerEffects(
-        ownContainers,
+        withOutputs(ownContainers, options.fetcher.artifacts, stopping.signal),
         feed,
         log,
         (cause) => server.crash(`failed to recover its containers: ${cause.message}`),

@@ -1,4 +1,5 @@
 import { assert, type Core, must, type Random, unreachable } from "@mesolite/base";
+import { onLaunchProgressed } from "./executors/container-events.ts";
 import { completeRun } from "./tasks/completion.ts";
 import { onDriverMessage } from "./executors/custom/driver.ts";
 import { onExecutorMessage, onExecutorUpdate } from "./executors/custom/status-updates.ts";
@@ -128,6 +129,8 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return;
     case "containerAddressed":
       return onContainerAddressed(turn, event);
+    case "launchProgressed":
+      return onLaunchProgressed(turn, event.containerId, event.text);
     case "containerStarted":
       return onContainerStarted(turn, event);
     case "containerLaunchFailed":

@@ -490,6 +490,7 @@ export const causeSchema = union(
         kind: literal("starting"),
         instances,
         sinceMs: number("The time at which the oldest of these instances was launched."),
+        progress: string("The file or image that one of them is downloading, and how much of it has arrived.").optional(),
         leftMs,
         text,
       },
@@ -736,7 +737,17 @@ export const causeSchema = union(
     ),
     object(
       {
+        kind: literal("waitsForDrivers"),
+        drivers: integer("The number of framework runs of the role that are running or go first."),
+        text,
+      },
+      "The run registers a framework, and such runs already have their part of the role's resources.",
+    ),
+    object(
+      {
         kind: literal("runTooLarge"),
+        teamLimit: amountsSchema.describe("The limits of the team that the run exceeds, if any.").optional(),
+        gpuModels: array(string(), "The GPU models in the cluster, if none is the requested one.").optional(),
         needs: amountsSchema.describe("The resources that one task needs."),
         size: integer("The number of tasks that must run at the same time."),
         capacity: integer("How many of these tasks the cluster could run if it were empty."),
@@ -887,6 +898,9 @@ export const appExplanationSchema = object(
   {
     appId,
     jobId: string("The job ID. Present only when a job is explained.").optional(),
+    schedulerTaskId: string(
+      "The task of a run with `framework`. With this ID, the master's `/explain` reports on the framework.",
+    ).optional(),
     runId: string("The ID of the active run that this explanation refers to. Present only when a job is explained.").optional(),
     headline: string("An English summary of the job's state. Present only when a job is explained.").optional(),
     frameworkId: string("Marathon's framework ID.").optional(),

@@ -68,3 +68,4 @@ export * from "./volume-backups.ts";
 export type { ImageInspection, KeptImage } from "./images.ts";
 export * from "./notifications.ts";
 export * from "./logins.ts";
+export * from "./run-outputs.ts";

@@ -140,6 +140,7 @@ const run = object(
     mem: number("Memory per task, in MiB.").min(32).default(128),
     disk: number("Sandbox disk space per task, in MiB.").min(0).default(0),
     gpus: natural("GPUs per task. Requires `--enable_features gpu_resources`.").default(0),
+    gpuModel: text("A part of the product name of the GPUs, such as `A100`. Mesolite only.").optional("any"),
     user: string("The user that runs the task.").optional("`--mesos_user`"),
     env: record(envValue, "Environment variables.").default({}),
     secrets: secrets.default({}),
@@ -148,6 +149,21 @@ const run = object(
       "Which agents may run the job.",
     ).default({}),
     artifacts: array(artifact, "Files to download into the sandbox before the task starts.").default([]),
+    workdir: path("The working directory. A relative path is in the sandbox. Mesolite only.").optional(
+      "that of the image, or else the sandbox",
+    ),
+    startInSandbox: boolean(
+      "Whether an image without a working directory starts in the sandbox, instead of in `/`. Mesolite only.",
+    ).optional("`true` for a one-off job with files"),
+    outputs: array(
+      path("A file or directory, relative to the sandbox."),
+      "The results that the artifact store keeps when a task ends, also after a failure. The next attempt starts with them. Mesolite only.",
+    )
+      .max(20)
+      .optional(),
+    framework: boolean(
+      "Whether the task gets a credential with which it can register frameworks in its role. They end with the task. Mesolite only.",
+    ).optional("`false`"),
     docker: docker.optional(),
     ucr: ucr.optional(),
     networks: array(
@@ -158,13 +174,14 @@ const run = object(
     maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
     taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")
       .min(0)
-      .optional("set by the agent"),
+      .optional("set by the agent; 30 for a one-off job"),
     restart: object(
       {
         policy: enumOf(["NEVER", "ON_FAILURE"], "`ON_FAILURE` retries a failed task with exponential backoff.").default("NEVER"),
         activeDeadlineSeconds: natural(
           "The time limit for retries, measured from the creation of the run. No retry starts after this limit.",
         ).optional("no deadline"),
+        maxRetries: natural("How often a failed rank or gang is retried with `ON_FAILURE`. Mesolite only.").optional("no limit"),
       },
       "What to do when the task fails.",
     ).default({}),
@@ -208,6 +225,10 @@ export const jobFields = object(
     gang: boolean(
       "Whether all tasks of a run start together or not at all. If one of them fails, the others are killed. Mesolite only.",
     ).optional("`false`"),
+    array: object(
+      { maxConcurrent: integer("The number of ranks that may run at the same time.").min(1).optional("no limit") },
+      "Makes the ranks independent: one that fails or reaches the time limit does not stop the others. Mesolite only.",
+    ).optional(),
     revocable: boolean(
       "Whether the tasks may use revocable CPUs, which an agent can take back at any time. Mesolite only.",
     ).optional("`false`"),

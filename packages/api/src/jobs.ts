@@ -54,6 +54,7 @@ export const jobRunSchema = object(
         total: integer("The number of ranks."),
         running: integer("The number of ranks whose task has been launched."),
         succeeded: integer("The number of ranks that have succeeded."),
+        failed: integer("For an array, the number of ranks that have failed for good.").optional(),
       },
       "The progress of the run, if the job sets `parallelism` or `gang`.",
     ).optional(),
@@ -73,6 +74,7 @@ const finishedRun = object(
       .describe("The last task or, if a run with several ranks failed, the task that caused the failure.")
       .optional(),
     rankTasks: array(runTask, "The most recent tasks, if the job sets `parallelism` or `gang`.").optional(),
+    unfinishedRanks: array(integer(), "For an array, the ranks that have not succeeded.").optional(),
     dueAt,
     reason: enumOf(
       ["stopped", "startedTooLate", "timeLimit", "appUnavailable"],
@@ -88,6 +90,7 @@ const historySummary = object(
     failureCount: integer("The number of failed runs."),
     lastSuccessAt: time("The time of the last success, or null.").nullable(),
     lastFailureAt: time("The time of the last failure, or null.").nullable(),
+    wasLastCanceled: literal(true, "Present if the last failure was a run that a user stopped. Mesolite only.").optional(),
   },
   "The numbers of successful and failed runs. Returned only with `embed=historySummary`.",
 ).named("JobHistorySummary");
@@ -142,6 +145,7 @@ export const waitReasons = {
   backoff: "waiting to retry after a failure",
   secrets: "a secret is unavailable",
   content: "its image or files are being restored",
+  drivers: "waiting for other framework runs, so that their tasks have room",
   ranksStopping: "waiting for its other ranks to stop",
   notConnected: "Marathon is not connected to the master",
 } as const;

@@ -71,6 +71,15 @@ export interface FetchUri {
   readonly owner?: FetchOwner;
 }
 
+/** The files that outlive a task. See `RunInfo`. */
+export interface OutputSpec {
+  readonly paths: readonly string[];
+  readonly uri: string;
+  readonly owner: FetchOwner;
+  readonly isRequired: boolean;
+  readonly isRestored: boolean;
+}
+
 /** The executor for which an agent fetches. The artifact store derives the task's team from it. */
 export interface FetchOwner {
   readonly frameworkId: string;
@@ -218,6 +227,8 @@ export interface DockerSpec {
   readonly volumes: readonly ContainerVolume[];
   /** Use the sandbox as the working directory if the image does not specify one. */
   readonly startsInSandbox?: boolean | undefined;
+  /** Replaces the working directory of the image. */
+  readonly workdir?: string | undefined;
   /** A Docker config with credentials for the image's registry. It is a secret, and stays encrypted until it is needed. */
   readonly pullConfig?: string | undefined;
 }
@@ -302,6 +313,7 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
    */
   readonly user?: string;
   readonly uris: readonly FetchUri[];
+  readonly outputs?: OutputSpec;
 }
 
 /** Returns all volumes of a container: those of the task's resources and those of its Docker settings. */

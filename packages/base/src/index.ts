@@ -48,3 +48,4 @@ export * from "./image-reference.ts";
 export * from "./check-output.ts";
 export * from "./named-token.ts";
 export * from "./fair-shares.ts";
+export * from "./run-principal.ts";

@@ -245,8 +245,11 @@ export class MarathonClient {
       this.write("DELETE", jobPath(id), { signal, query: { stopCurrentJobRuns: stopRuns } }),
     /** The active runs. */
     runs: (id: string, options?: CallOptions): Promise<readonly api.JobRun[]> => this.#get(`${jobPath(id)}/runs`, options),
-    startRun: (id: string, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
-      this.write("POST", `${jobPath(id)}/runs`, { ...options, body: {} }),
+    startRun: (
+      id: string,
+      { onlyFailed, ...options }: CallOptions & { readonly onlyFailed?: boolean | undefined } = {},
+    ): Promise<WriteResult<api.JobRun>> =>
+      this.write("POST", `${jobPath(id)}/runs`, { ...options, query: { onlyFailed }, body: {} }),
     /** Creates a one-off job and starts its run. Repeating the request fails with the code `alreadyExists`. */
     submit: (job: api.JobInput, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
       this.write("POST", "/v1/runs", { ...options, body: job }),

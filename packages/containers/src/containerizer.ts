@@ -46,6 +46,8 @@ export type LaunchFailureReason = "REASON_CONTAINER_LAUNCH_FAILED";
 export type LaunchProgress =
   | { readonly kind: "fetching"; readonly uri: string }
   | { readonly kind: "pulling"; readonly image: string }
+  /** More of the last URI or image has arrived. */
+  | { readonly kind: "received"; readonly bytes: number; readonly totalBytes: number | undefined }
   | { readonly kind: "starting" }
   /** The container has an address on the cluster network, and is about to be created. */
   | { readonly kind: "addressed"; readonly network: ContainerNetwork };

@@ -56,3 +56,4 @@ export { isAddressOrRange } from "@mesolite/host-network";
 export { PrivatePortsIsolator } from "./isolators/ports/private-ports-isolator.ts";
 export { type MachineMemory, MemoryMeter } from "./cgroup/machine-memory.ts";
 export { CommandNetworks } from "./isolators/cluster-network/command-networks.ts";
+export type { OnBytes } from "./download-progress.ts";

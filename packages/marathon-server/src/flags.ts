@@ -345,7 +345,7 @@ export const marathonFlags = [
     "task_launch_timeout",
     "int",
     "300000",
-    "How long to wait for a launched task to start running, in milliseconds. After this time, Marathon kills the task",
+    "How long to wait for a launched task to start running or to report download progress, in milliseconds. After this time, Marathon kills the task",
   ),
   flag("kill_chunk_size", "int", "100", "Maximum number of concurrent task kills", { hidden: true }),
   flag("kill_retry_timeout", "int", "30000", "Time in milliseconds after which a task kill is retried", { hidden: true }),

@@ -57,7 +57,7 @@ export { watcherName } from "./services/watchers.ts";
 export { wildcardDenial } from "./permissions/forbidden-wildcard.ts";
 export { forbiddenToWatch } from "./permissions/permissions.ts";
 export { endpointsOf } from "./services/endpoints-of.ts";
-export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";
+export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch, isOutputOf } from "./permissions/artifact-access.ts";
 export type { UploadLookup } from "./volumes/upload-changes.ts";
 export type { UploadCheck, UploadChecks, VolumesMeasuredEvent } from "./model/volume-report.ts";
 export { hostPathQueries } from "./scheduler/host-paths-checked.ts";

@@ -441,3 +441,123 @@ describe("a drain", () => {
     expect(history(c, "j").failureCount).toBe(1);
   });
 });
+
+describe("an array", () => {
+  it("retries a bad rank, finishes the others within its limit, and repeats only what has failed", () => {
+    const c = cluster(2);
+    start(
+      c,
+      "a",
+      { parallelism: 4, array: { maxConcurrent: 2 } },
+      { restart: { policy: "ON_FAILURE", maxRetries: 1 }, outputs: ["out"] },
+    );
+    const uriOf = () => running(c, "a").find((task) => variable(task, "MARATHON_JOB_RANK") === "1").info.run.outputs_uri;
+    c.advance(6_000);
+    const uri = uriOf();
+    const steps = [
+      [1, "FAILED", [0, 1]],
+      [1, "FAILED", [0, 2]],
+      [0, "FINISHED", [2, 3]],
+      [2, "FINISHED", [3]],
+      [3, "FINISHED", []],
+    ];
+    for (const [rank, state, left] of steps) {
+      end(c, "a", rank, `TASK_${state as string}`);
+      c.restart();
+      c.advance(6_000);
+      expect(ranks(c, "a")).toEqual(left);
+    }
+    expect(history(c, "a").failedFinishedRuns).toMatchObject([{ unfinishedRanks: [1], lastTask: { rank: 1 } }]);
+    const repeat = () => c.http("POST", "/v1/jobs/a/runs?onlyFailed=true").status;
+    expect([repeat(), repeat()]).toEqual([201, 409]);
+    c.advance(6_000);
+    expect([ranks(c, "a"), uriOf()]).toEqual([[1], uri]);
+    end(c, "a", 1, "TASK_FINISHED");
+    expect([history(c, "a").successCount, repeat()]).toEqual([1, 409]);
+  });
+
+  it("loses only the rank that reaches the time limit, and none to a preemption", () => {
+    const c = cluster(1);
+    start(c, "a", { parallelism: 2, array: {}, timeLimitSeconds: 60 });
+    c.advance(40_000);
+    end(c, "a", 1, "TASK_KILLED", preempted);
+    c.advance(40_000);
+    expect(ranks(c, "a")).toEqual([1]);
+    end(c, "a", 1, "TASK_FINISHED");
+    expect(history(c, "a").failedFinishedRuns).toMatchObject([
+      { unfinishedRanks: [0], lastTask: { message: "The time limit was reached" } },
+    ]);
+  });
+});
+
+it.each([{}, { parallelism: 2, gang: true }])("retries a run maxRetries times: %j", (fields) => {
+  const c = cluster(1);
+  start(c, "a", fields, { restart: { policy: "ON_FAILURE", maxRetries: 2 } });
+  for (let attempt = 0; attempt < 3; attempt++) {
+    c.advance(60_000);
+    end(c, "a", 0, "TASK_FAILED");
+  }
+  c.advance(60_000);
+  expect([running(c, "a"), history(c, "a").failureCount]).toEqual([[], 1]);
+});
+
+it("gives two gangs on one machine their own ports for torchrun", () => {
+  const c = cluster(1);
+  for (const id of ["a", "b"]) start(c, id, { parallelism: 2, gang: true });
+  c.advance(20_000);
+  const [a, b] = ["a", "b"].map((id) => [...new Set(running(c, id).map((task) => variable(task, "PET_MASTER_PORT")))]);
+  expect([a.length, b.length, a[0] === b[0]]).toEqual([1, 1, false]);
+  expect(running(c, "a").map((task) => variable(task, "PET_NODE_RANK"))).toEqual(["0", "1"]);
+});
+
+it("lets the users of a role take turns", () => {
+  const c = cluster(1);
+  for (const id of ["ann1", "ann2", "ann3", "bob1", "bob2"]) {
+    c.principal = id.slice(0, 3);
+    start(c, id, {}, { cpus: 4 });
+    c.advance(6_000);
+  }
+  for (const id of ["ann1", "bob1", "ann2", "bob2", "ann3"]) {
+    end(c, id, 0, "TASK_FINISHED");
+    c.advance(6_000);
+  }
+});
+
+it("selects GPUs by their model, and lists the models for an unknown one", () => {
+  const attributes = (value: string) => [{ name: "mesolite_gpu_model", type: "TEXT", text: { value } }];
+  const c = cluster(2, { enableFeatures: ["gpu_resources"] });
+  for (const [i, name] of ["NVIDIA A100-SXM4-40GB", "NVIDIA A10"].entries())
+    c.agents[i] = { ...c.agents[i], gpus: 1, attributes: attributes(name) };
+  c.restart();
+  start(c, "a", {}, { gpus: 1, gpuModel: "a10" });
+  c.advance(20_000);
+  expect(running(c, "a").map(({ agent }) => agent.hostname)).toEqual(["host-1"]);
+  expect(start(c, "b", { parallelism: 1 }, { gpus: 1, gpuModel: "H100" }).text).toContain("NVIDIA A100-SXM4-40GB, NVIDIA A10");
+});
+
+it("kills a starting task only when its download has stalled", () => {
+  const c = cluster(1);
+  c.outcome = () => [];
+  start(c, "a");
+  c.advance(1_000);
+  const [[id, task]] = c.tasks;
+  for (let minute = 0; minute < 12; minute++) {
+    c.update(id, "TASK_STARTING", { launch_progress: "data.bin: 3.0 MiB" });
+    expect(causes(c, "a").map(({ text }) => text)).toContain("downloading data.bin: 3.0 MiB");
+    c.advance(60_000);
+    expect(task.state).toBe("TASK_STARTING");
+  }
+  c.advance(300_000);
+  expect(task.state).toBe("TASK_KILLED");
+});
+
+it.each([
+  [{ array: {} }, {}],
+  [{ array: {}, parallelism: 2 }, retries],
+  [{}, { outputs: ["../other"] }],
+  [{}, { outputs: ["/etc"] }],
+  [{}, { outputs: ["out", "out/a"] }],
+  [{ parallelism: 2 }, { framework: true }],
+])("rejects %j with %j", (fields, run) => {
+  expect(cluster(1).http("POST", "/v1/jobs", { id: "a", ...fields, run: { cmd: "x", ...run } }).status).toBe(422);
+});

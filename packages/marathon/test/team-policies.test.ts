@@ -1,9 +1,10 @@
 /** The policy of a team: its role, its default user, and the names that it owns. */
 import { containerUserLabel, Random } from "@mesolite/base";
 import { describe, expect, it } from "vitest";
+import { isOutputOf } from "../src/index.ts";
 import { sleepApp } from "./fake-cluster.ts";
 import { machineNetwork } from "./networked-apps.ts";
-import { type Teams, teams } from "./teams.ts";
+import { allow, teamRules, teams, type Teams } from "./teams.ts";
 
 const policyOf = (team: string, more: object = {}) => ({
   team,
@@ -443,5 +444,45 @@ describe("a team's share", () => {
     const ports = { portDefinitions: [{ port: 0 }] };
     expect(otto("POST", "/v2/apps", sleepApp("/ops/db", 1, { ...ports, expose: [{ listen: "5432" }] })).status).toBe(201);
     expect(JSON.stringify(ann("POST", "/v2/apps?dryRun=true", web({ ...ports, ...more })).json)).toContain(message);
+  });
+});
+
+describe("a team's runs", () => {
+  const job = (id: string, run: object = {}, more: object = {}) => ({ id, ...more, run: { cmd: "work", cpus: 1, ...run } });
+
+  it("are refused at once if they exceed its limit", () => {
+    const { ann } = teams(policies({ task_limits: { cpus: 2 } }));
+    expect(ann("POST", "/v1/runs", job("eng.a", {}, { parallelism: 3, gang: true })).text).toContain("the team's limit is");
+    expect(ann("POST", "/v1/runs", job("eng.a", {}, { parallelism: 3, array: {} })).status).toBe(201);
+  });
+
+  it("leave three quarters of it to the tasks of their frameworks", () => {
+    const { c, ann } = teams(policies({ task_limits: { cpus: 8 } }));
+    for (let i = 0; i < 8; i++) ann("POST", "/v1/runs", job(`eng.spark${i}`, { framework: true }));
+    c.advance(30_000);
+    expect(c.running().map(({ info }) => info.run.registers_framework)).toEqual([true, true]);
+    expect(ann("GET", "/v1/jobs/eng.spark2/explain").json.causes).toMatchObject([{ kind: "waitsForDrivers", drivers: 2 }]);
+    c.update(c.running()[0].info.task_id.value, "TASK_FINISHED");
+    c.advance(10_000);
+    expect(c.running().map(({ info }) => info.name.split(".")[1])).toEqual(["spark1", "spark2"]);
+  });
+
+  it("cannot be frameworks in a subgroup that has its own deployer", () => {
+    const rules = [...teamRules, allow("sam", "/eng/reports", "/eng/reports/%")];
+    const { ann } = teams({ ...policies(), create_apps: rules, update_apps: rules });
+    expect(ann("POST", "/v1/runs", job("eng.reports.a", { framework: true }))).toMatchObject(refusal("top-level group"));
+  });
+
+  it("can store only their own outputs, and only while they run", () => {
+    const { c, ann } = teams(policies());
+    ann("POST", "/v1/runs", job("eng.a", { outputs: ["out"] }));
+    c.advance(10_000);
+    const [{ state }, { task_id, run }] = [c.marathon, c.running()[0].info];
+    const own = run.outputs_uri.replace("artifact://", "");
+    const mayWrite = (path: string, frameworkId = state.frameworkId) =>
+      isOutputOf(state, { frameworkId, executorId: task_id.value, roles: [] }, path);
+    expect([mayWrite(own), mayWrite("/eng/app.tar"), mayWrite(own, "other")]).toEqual([true, false, false]);
+    c.update(task_id.value, "TASK_FINISHED");
+    expect(mayWrite(own)).toBe(false);
   });
 });

@@ -50,6 +50,7 @@ import { master } from "@mesolite/wire";
 import type { MasterTerm } from "./master-term.ts";
 import type { MonitoringRoutes } from "./http/monitoring-routes.ts";
 import { maxReportBytes, type NoticeBoard } from "./notices/notice-board.ts";
+import type { RunCredentials } from "./secrets/run-credentials.ts";
 import type { Terminals } from "./terminals/terminals.ts";
 
 export interface MasterHttpParts {
@@ -72,6 +73,7 @@ export interface MasterHttpParts {
   readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
   readonly disabledEndpoints: readonly string[];
   readonly authenticator: HttpAuthenticator;
+  readonly runCredentials: RunCredentials;
   readonly audit: AuditLog | undefined;
   readonly acls?: Reloading<Acls | undefined> | undefined;
   readonly viewerOf: (principal: string | undefined) => Viewer;
@@ -245,7 +247,7 @@ function perform(
       return toResponse(result);
     case "event":
       if (result.event.kind === "operatorCall") parts.audit?.recordAction(request.raw, result.event.call.type ?? "");
-      return dispatchAndWait(parts, request, [result.event], principal);
+      return dispatchAndWait(parts, request, [parts.runCredentials.issue(result.event)], principal);
     case "events":
       return dispatchAndWait(parts, request, result.events, principal);
     case "subscribe":

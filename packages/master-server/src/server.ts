@@ -43,6 +43,7 @@ import type { MasterOptions } from "./master-options.ts";
 import { masterPaths } from "./coordination-paths.ts";
 import { MasterTerm } from "./master-term.ts";
 import { NoticeBoard } from "./notices/notice-board.ts";
+import { RunCredentials } from "./secrets/run-credentials.ts";
 import { type TaskLocation, Terminals } from "./terminals/terminals.ts";
 
 const messageNames: ReadonlySet<string> = new Set(masterMessageNames);
@@ -111,7 +112,18 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   };
   const viewers = derivedFrom(acls, viewersOf);
   const viewerOf = (principal: string | undefined): Viewer => viewers.current(principal);
+  const masters = (): string[] => leadership.candidates.flatMap((data) => readMasterInfo(data)?.pid ?? []).map(hostPortOf);
+  const { caFile, isEnabled } = server.tls.settings;
+  const runCredentials = new RunCredentials({
+    credentials: () => (options.auth?.realms.has("scheduler") ? (options.credentials?.current ?? new Map()) : undefined),
+    frameworkOf: (frameworkId) => core().state.frameworks.get(frameworkId)?.info,
+    masterUrls: () => [...new Set([hostPortOf(node.pid("master")), ...masters()])].map((address) => clusterUrl(address)),
+    caFile: isEnabled ? caFile?.path : undefined,
+  });
+  const authenticator = server.authenticator(options.auth, { credentials: options.credentials, acls: options.acls && acls });
+  authenticator.ownLogin = runCredentials.logIn;
   const listener: RequestListener = masterHttp({
+    runCredentials,
     leadership,
     leader: () => (isFollowing() ? proxy().listener : undefined),
     context: (principal) => ({
@@ -136,7 +148,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     monitoring: new MonitoringRoutes({
       agents: () => [...core().state.agents].map(([id, { pid }]) => ({ id, address: hostPortOf(pid) })),
       self: () => hostPortOf(node.pid("master")),
-      masters: () => leadership.candidates.flatMap((data) => readMasterInfo(data)?.pid ?? []).map(hostPortOf),
+      masters,
     }),
     terminals,
     notices: new NoticeBoard((frameworkId) => core().state.frameworks.get(frameworkId)?.info),
@@ -144,7 +156,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),
     guardOrigin: options.guardOrigin,
     disabledEndpoints: options.disabledEndpoints ?? [],
-    authenticator: server.authenticator(options.auth, { credentials: options.credentials, acls: options.acls && acls }),
+    authenticator,
     audit: server.audit,
     acls: acls.current && acls,
     viewerOf,

@@ -110,6 +110,7 @@ export type MasterTimerEvent =
   | { readonly kind: "registryGcDue" }
   | { readonly kind: "usageFlushDue" }
   | { readonly kind: "heartbeatDue"; readonly streamId: string }
+  | { readonly kind: "schedulerTaskEnded"; readonly taskId: string }
   | { readonly kind: "failoverTimedOut"; readonly frameworkId: string }
   | { readonly kind: "offerTimedOut"; readonly offerId: string }
   | { readonly kind: "authenticationTimedOut"; readonly pid: string }

@@ -18,7 +18,7 @@ import {
 import { continueJob } from "./continue-job.ts";
 import type { MasterEffect } from "./effects.ts";
 import type { MasterEvent, SchedulerSubscribed } from "./events.ts";
-import { driverLinkBroken, failoverTimedOut, streamClosed } from "./frameworks/disconnect.ts";
+import { driverLinkBroken, failoverTimedOut, schedulerTaskEnded, streamClosed } from "./frameworks/disconnect.ts";
 import { countDriverMessage } from "./frameworks/driver-message-counts.ts";
 import { reauthorizeFrameworks } from "./frameworks/reauthorize.ts";
 import { subscribe } from "./frameworks/subscribe.ts";
@@ -146,6 +146,8 @@ function handle(turn: Turn, event: MasterEvent): void {
       return flushUsage(turn);
     case "heartbeatDue":
       return sendHeartbeat(turn, event.streamId);
+    case "schedulerTaskEnded":
+      return schedulerTaskEnded(turn, event.taskId);
     case "failoverTimedOut":
       return failoverTimedOut(turn, event.frameworkId);
     case "jobDue":

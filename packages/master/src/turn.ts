@@ -56,6 +56,8 @@ export function timerId(event: MasterTimerEvent): string {
       return `throttle/${event.key}`;
     case "heartbeatDue":
       return `heartbeat/${event.streamId}`;
+    case "schedulerTaskEnded":
+      return `scheduler-task/${event.taskId}`;
     case "failoverTimedOut":
       return `failover/${event.frameworkId}`;
     case "authenticationTimedOut":

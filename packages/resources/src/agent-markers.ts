@@ -42,3 +42,6 @@ export const failedPartAttributes: Readonly<Record<"gpus" | "docker", Attribute>
   gpus: { name: "mesolite_gpus", type: "TEXT", text: { value: "failed" } },
   docker: { name: "mesolite_docker", type: "TEXT", text: { value: "failed" } },
 };
+
+/** The product name of an agent's GPUs, if they all have the same. */
+export const gpuModelAttributeName = "mesolite_gpu_model";

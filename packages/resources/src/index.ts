@@ -66,6 +66,7 @@ export { validateResources } from "./validate.ts";
 export { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersion } from "./resource-version.ts";
 export {
   failedPartAttributes,
+  gpuModelAttributeName,
   fullDiskAttribute,
   lowMemoryAttribute,
   hasMarker,

@@ -6,8 +6,6 @@ import {
   applyLines,
   asAdmin,
   expectMembers,
-  logIn,
-  loginAt,
   type Name,
   on,
   poll,
@@ -22,12 +20,12 @@ import { expectServed } from "../web.ts";
 
 /** A short job finishes before the JVM's optimizations pay off. */
 const quickJvm = "-XX:TieredStopAtLevel=1";
-const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl SPARK_SUBMIT_OPTS=${quickJvm}\n${lines}`;
+const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl\n${lines}`;
 
-/** Writes an example, and runs the last block of its README. The tasks connect to their driver, so it runs on the neighbour. */
+/** Writes an example, and runs the last block of its README. */
 async function followReadme(example: string): Promise<string> {
-  const readme = await on.neighbour.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
-  return on.neighbour.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
+  const readme = await on.laptop.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
+  return on.laptop.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
 }
 
 /** Adds the team `data` with the deployer `etl`, and leaves no task of it. */
@@ -61,12 +59,10 @@ export function teams(): void {
   });
 
   step("the deployer runs MPI from its README, and a job survives a restart of the agents", async () => {
-    await on.neighbour.install();
-    await logIn("etl", loginAt(on.a.ip), on.neighbour);
     expect(await followReadme("mpi")).toContain("pi is 3.141592654");
     const rank = "echo computing; until [ -e /etc/finish ]; do sleep 1; done";
-    const job = on.neighbour.start(asEtl(`cd mpi; exec ./mpirun.mjs -n 3 sh -c '${rank}'`));
-    await poll(async () => job.output().match(/^computing/gm)).toHaveLength(3);
+    const job = on.laptop.start(asEtl(`cd mpi; exec ./submit -n 3 --ranks-per-machine 1 -- sh -c '${rank}'`));
+    await poll(async () => job.output().match(/ computing$/gm)).toHaveLength(3);
     const restartMs = Date.now();
     for (const machine of [on.a, on.b, on.c]) machine.signal("agent", "SIGKILL");
     const agents = () => on.laptop.json<{ state: string; sinceMs: number }[]>("mesolite agents --json");
@@ -77,27 +73,47 @@ export function teams(): void {
     expect(await job.exited(waitMs), job.output()).toBe(0);
   });
 
+  step("an array in an image reads uploaded files, and its results are kept although one rank fails", async () => {
+    const script =
+      "mkdir -p out; cat word > out/$MARATHON_JOB_RANK; [ ! -e .env ] && [ $MARATHON_JOB_RANK != 1 -o -e out/tried ] || ! : > out/tried";
+    for (const [path, text] of Object.entries({ word: "kept\n", ".env": "", ".gitignore": ".env", "convert.sh": script }))
+      on.laptop.write(`batch/${path}`, text);
+    const options = "--image postgres:debian --entrypoint sh --cpus 0.1 --array 3 --upload . --output out";
+    const { output } = await on.laptop.attempt(asEtl(`cd batch; mesolite run ${options} -- convert.sh`));
+    expect(output).toContain("2 of 3 ranks succeeded. Failed: 1.");
+    const [repeat, job] = /mesolite job run (\S+) --failed/.exec(output);
+    expect(await on.laptop.run(asEtl(`cd batch; ${repeat}; mesolite cp ${job}:out .; cat out/*`))).toMatch(/out\n(kept\n){3}$/);
+  });
+
   step("the deployer runs Spark from its README", async () => {
-    installSpark(); // Replaces the README's first block, because the neighbour has no internet access.
+    installSpark(); // Replaces the README's first block, because the laptop has no internet access.
     expect(await followReadme("spark")).toContain("148933 primes below 2000000, counted by 3 executors");
   });
 
   step("a Spark job and a new file survive a power cut of the leading master", async () => {
-    await on.neighbour.run(asEtl("mesolite example together; touch busy"));
-    const job = on.neighbour.start(
-      asEtl(
-        `exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 -c spark.executor.extraJavaOptions=${quickJvm} together/slow-sum.py busy`,
-      ),
-    );
-    await job.waitForOutput("slow-sum has started", waitMs);
-    const leader = on[(await status()).masterLeader as Name];
+    const name = (await status()).masterLeader as Name;
+    const leader = on[name];
+    const jvm = `--driver-java-options ${quickJvm} -c spark.executor.extraJavaOptions=${quickJvm}`;
+    const etl = (words: string): Promise<string> => on.laptop.run(asEtl(`mesolite ${words}`));
+    await on.laptop.run(asEtl("mesolite example together"));
+    const job = (
+      await on.laptop.run(
+        asEtl(
+          `cd together; spark/submit --detach --constraint machine:UNLIKE:${name} ${jvm} -c spark.executor.cores=3 -c spark.cores.max=9 slow-sum.py 2> /dev/null`,
+        ),
+      )
+    ).trim();
+    await poll(() => etl(`logs ${job}`)).toContain("slow-sum has started");
+    expect(await etl(`explain ${job}`)).toContain("slow-sum");
+    const forward = on.laptop.start(asEtl(`exec mesolite port-forward ${job} 4040`));
+    await poll(() => on.laptop.run("curl -fsS 127.0.0.1:4040/api/v1/applications")).toContain("slow-sum");
+    await forward.stop();
     await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));
     await leader.powerOff();
-    await poll(() => on.laptop.run(asEtl("mesolite artifact get /data/note -"))).toBe("acknowledged\n");
-    await on.neighbour.run("rm busy");
-    expect(await job.exited(2 * waitMs), job.output()).toBe(0);
-    expect(job.output()).toContain("the sum is 19900\n");
-    // Only a driver that has found the new leader can remove its framework there.
+    await poll(() => etl("artifact get /data/note -")).toBe("acknowledged\n");
+    await poll(() => etl(`exec ${job} -- touch done`)).toBe("");
+    await expect.poll(() => etl(`job ${job}`), { interval: 2_000, timeout: 2 * waitMs }).toMatch(/succeeded|failed/);
+    expect(await etl(`logs ${job}`)).toContain("the sum is 19900\n");
     await poll(() => runningTasks("slow-sum")).toEqual([]);
 
     await powerOn(leader);

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
-import { PassThrough } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { err, errorMessage, type FetchOwner, type ImageManifest, ok, storedImagePrefix, storedImageText } from "@mesolite/base";
-import type { ArtifactContent, ArtifactSource } from "@mesolite/containers";
+import type { ArtifactContent, ArtifactSource, OnBytes } from "@mesolite/containers";
 import { displayUrl, openUrl, readResponseText } from "@mesolite/net";
 import { largeChunks } from "@mesolite/service";
 import { machinePlatform } from "./machine-platform.ts";
@@ -12,6 +12,10 @@ import { machinePlatform } from "./machine-platform.ts";
 const root = "/v2/artifacts/";
 /** Longer than Marathon waits for a replica that does not respond. */
 const silenceMs = 12_000;
+/** Marathon responds to an upload when it has replicated the file. */
+const uploadSilenceMs = 120_000;
+/** An upload holds the result of work that may have taken days, so it outlasts the reboot of a master. */
+const uploadRetries = { retryForMs: 900_000, retryDelayMs: 2_000 };
 /** A download that made progress restarts the timeout, but only this often. */
 const maxInterruptions = 5;
 
@@ -25,6 +29,7 @@ const rejections: Readonly<Record<number, string>> = {
 class FinalError extends Error {
   /** The error code of Marathon. */
   code: string | undefined;
+  status: number | undefined;
 }
 
 interface ArtifactClientOptions {
@@ -75,25 +80,37 @@ export class ArtifactClient implements ArtifactSource {
   }
 
   async resolve(uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<ArtifactContent> {
-    // The URI is untrusted, and the request has the agent's credential. It must not select another route or add parameters.
-    const { pathname } = new URL(uri.replace(/^artifact:\/+/i, `http://store${root}`));
-    if (!pathname.startsWith(root) || pathname === root) throw new Error("expected artifact:///PATH, with the path of a file");
-    return this.#request("HEAD", `${pathname}?${owner ? queryOf(owner) : ""}`, signal, async ({ headers }) => {
+    return this.#request("HEAD", targetOf(uri, owner), signal, async ({ headers }) => {
       const sha256 = /^"([0-9a-f]{64})"$/.exec(headers.etag ?? "")?.[1];
       if (sha256 === undefined) throw new FinalError("the leading Marathon runs an older release of Mesolite");
       return { sha256, sizeBytes: Number(headers["content-length"]) };
     });
   }
 
-  download({ sha256 }: ArtifactContent, file: string, signal: AbortSignal): Promise<void> {
+  async has(uri: string, owner: FetchOwner, signal: AbortSignal): Promise<boolean> {
+    try {
+      return await this.#request("HEAD", targetOf(uri, owner), signal, async () => true);
+    } catch (error) {
+      if (error instanceof FinalError && error.status === 404) return false;
+      throw error;
+    }
+  }
+
+  async upload(uri: string, owner: FetchOwner, content: () => AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    await this.#request("PUT", targetOf(uri, owner), signal, async () => {}, content);
+  }
+
+  download({ sha256, sizeBytes }: ArtifactContent, file: string, signal: AbortSignal, onBytes?: OnBytes): Promise<void> {
     return this.#request("GET", `${root}.sha256/${sha256}`, signal, async (response) => {
       const cannotWrite = (error: Error): never => {
         throw new FinalError(`cannot write to the fetcher cache: ${error.message}`);
       };
       const handle = await open(file, "w", 0o600).catch(cannotWrite);
       const hash = createHash("sha256");
+      let bytes = 0;
       try {
         for await (const chunk of largeChunks(response)) {
+          onBytes?.((bytes += chunk.length), sizeBytes);
           hash.update(chunk);
           await handle.writeFile(chunk).catch(cannotWrite);
         }
@@ -127,24 +144,28 @@ export class ArtifactClient implements ArtifactSource {
   }
 
   async #request<T>(
-    method: "HEAD" | "GET",
+    method: "HEAD" | "GET" | "PUT",
     target: string,
     signal: AbortSignal,
     read: (response: IncomingMessage) => Promise<T>,
+    content?: () => AsyncIterable<Uint8Array>,
   ): Promise<T> {
-    const { urls, retryForMs, retryDelayMs = 500 } = this.#options;
+    const { urls, retryForMs, retryDelayMs = 500 } = content ? { ...this.#options, ...uploadRetries } : this.#options;
     let sinceMs = performance.now();
     for (let index = this.#preferred, interruptions = 0; ; index++) {
       const url = urls()[index % urls().length] ?? "";
       const authorization = this.#options.authorization?.();
       let response: IncomingMessage | undefined;
+      const body = content && Readable.from(final(content()), { objectMode: false });
+      const options = { method, body, authorization, signal, silenceMs: body ? uploadSilenceMs : silenceMs, maxRedirects: 0 };
       try {
-        response = await openUrl(url.replace(/\/$/, "") + target, { method, authorization, signal, silenceMs, maxRedirects: 0 });
+        response = await openUrl(url.replace(/\/$/, "") + target, options);
         response.on("error", () => {}); // A reader of the body still gets the error.
-        if (response.statusCode !== 200) throw await errorOf(response);
+        if (response.statusCode !== 200 && response.statusCode !== 201) throw await errorOf(response);
         this.#preferred = index % urls().length;
         return await read(response);
       } catch (error) {
+        if (body?.errored instanceof FinalError) throw body.errored;
         if (error instanceof FinalError || signal.aborted) throw error;
         if (response?.statusCode === 200 && ++interruptions <= maxInterruptions) sinceMs = performance.now();
         if (performance.now() - sinceMs >= retryForMs)
@@ -153,16 +174,36 @@ export class ArtifactClient implements ArtifactSource {
           });
       } finally {
         response?.destroy();
+        body?.destroy();
       }
       await sleep(retryDelayMs, undefined, { signal });
     }
   }
 }
 
+/** The URI is untrusted, and the request has the agent's credential. It must not select another route or add parameters. */
+function targetOf(uri: string, owner: FetchOwner | undefined): string {
+  const { pathname } = new URL(uri.replace(/^artifact:\/+/i, `http://store${root}`));
+  if (!pathname.startsWith(root) || pathname === root) throw new Error("expected artifact:///PATH, with the path of a file");
+  return `${pathname}?${owner ? queryOf(owner) : ""}`;
+}
+
 function queryOf({ roles, principal, ...ids }: FetchOwner): URLSearchParams {
   const query = new URLSearchParams({ ...ids, ...(principal !== undefined && { principal }) });
   for (const role of roles) query.append("role", role);
   return query;
+}
+
+/** Marks the errors of the source, but not those of the connection, which a stream throws at the `yield`. */
+async function* final(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const iterator = chunks[Symbol.asyncIterator]();
+  const next = (): Promise<IteratorResult<Uint8Array>> =>
+    iterator.next().catch((error: unknown) => Promise.reject(new FinalError(errorMessage(error))));
+  try {
+    for (let step = await next(); !step.done; step = await next()) yield step.value;
+  } finally {
+    await iterator.return?.();
+  }
 }
 
 function rootAt(url: string): string {
@@ -175,7 +216,7 @@ async function errorOf(response: IncomingMessage): Promise<Error> {
     .then((text) => JSON.parse(text) as { message?: string; code?: string } | null)
     .catch(() => undefined);
   const message = sent?.message ?? rejections[statusCode] ?? `Marathon responded with status ${statusCode}`;
-  return statusCode >= 500 || statusCode === 429
+  return (statusCode >= 500 && statusCode !== 507) || statusCode === 429
     ? new Error(message)
-    : Object.assign(new FinalError(message), { code: sent?.code });
+    : Object.assign(new FinalError(message), { code: sent?.code, status: statusCode });
 }

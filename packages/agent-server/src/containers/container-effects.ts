@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import type { AgentEffect, AgentEvent } from "@mesolite/agent";
 import { type CheckResult, type ContainerSpec, isOutOfSpace } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
@@ -17,6 +18,9 @@ type ContainerEffectKind =
   | "measureUsage"
   | "runCheck"
   | "noteInSandbox";
+
+/** Each report is a status update, which the agent and the framework store. */
+const progressIntervalMs = 8_000;
 
 /** The environment variable that holds an executor's authentication token, as in Apache Mesos. */
 const tokenVariable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
@@ -41,8 +45,16 @@ export function containerEffects(
 
   async function launch(spec: ContainerSpec, attempt: number): Promise<void> {
     const { containerId } = spec;
+    let [subject, dueAtMs] = ["", performance.now() + progressIntervalMs / 2];
     const outcome = await containerizer.launch(spec, attempt, (step) => {
       if (step.kind === "addressed") feed({ kind: "containerAddressed", containerId, network: step.network });
+      else if (step.kind === "fetching") subject = basename(step.uri.replace(/[?#].*/s, ""));
+      else if (step.kind === "pulling") subject = `the image ${step.image.replace(/@.*/, "")}`;
+      else if (step.kind === "received" && performance.now() >= dueAtMs) {
+        dueAtMs = performance.now() + progressIntervalMs;
+        const sizes = [step.bytes, step.totalBytes ?? []].flat().map((bytes) => `${(bytes / 2 ** 20).toFixed(1)} MiB`);
+        feed({ kind: "launchProgressed", containerId, text: `${subject.slice(0, 150)}: ${sizes.join(" of ")}` });
+      }
     });
     if (outcome.kind === "failed")
       return feed({ kind: "containerLaunchFailed", containerId, message: outcome.message, reason: outcome.reason });

@@ -43,7 +43,7 @@ export interface SpecContext extends ContainerContext {
 }
 
 /** The task or executor to launch. Only a task can have `labels`. */
-type LaunchRequest = Launchable & Pick<TaskInfo, "labels" | "kill_policy">;
+type LaunchRequest = Launchable & Pick<TaskInfo, "labels" | "kill_policy" | "run">;
 
 /**
  * Builds the container spec for a task or executor. On failure, returns a message for the task's status update. The function is
@@ -98,7 +98,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
       ...docker.value,
       volumes: [...docker.value.volumes, ...uploads.value],
       ...(networks.value && { networks: networks.value }),
-      ...(task !== given && { startsInSandbox: true }),
+      ...((task !== given || given.run?.starts_in_sandbox) && { startsInSandbox: true }),
+      ...(given.run?.workdir && { workdir: given.run.workdir }),
       user: dockerUser(given, context.config.switchUser),
     },
     ...(network.value && { network: network.value }),
@@ -115,6 +116,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     ),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context),
+    ...outputsOf(given, context),
   };
   return ok(withCopyImage(spec, given, context.around));
 }
@@ -136,6 +138,12 @@ function restrictedPortsOf({ labels, resources = none }: LaunchRequest): Pick<Co
   const own = rangesTotal(resources, "ports");
   const ports = parseHostPorts(text).filter(({ hostPort }) => own.some(({ begin, end }) => begin <= hostPort && hostPort <= end));
   return ports.length > 0 ? { restrictedPorts: ports } : undefined;
+}
+
+function outputsOf({ run }: LaunchRequest, context: SpecContext): Pick<ContainerSpec, "outputs"> | undefined {
+  if (!run?.outputs?.length || !run.outputs_uri) return undefined;
+  const { outputs: paths, outputs_uri: uri, requires_outputs: isRequired = false, restores_outputs: isRestored = false } = run;
+  return { outputs: { paths, uri, owner: fetchOwnerOf(context), isRequired, isRestored } };
 }
 
 function sharedDirOf({ parentId, sandboxDir }: ContainerContext): string | undefined {

@@ -14,7 +14,15 @@ import { setTimer, type Turn } from "../state/turn.ts";
 
 /** Reports the address before the container starts, because other machines drop its packets until they know it. */
 export function runAddressed(turn: Turn, run: TaskRun): void {
-  if (!run.kill) save(turn, reportStarting(turn, run));
+  if (!run.kill) save(turn, report(turn, run, { state: "TASK_STARTING", source: "SOURCE_EXECUTOR" }));
+}
+
+/** Only a framework that asks for them gets these updates, because others may take a repeated state for an error. */
+export function onLaunchProgressed(turn: Turn, containerId: string, launchProgress: string): void {
+  const run = turn.state.containers.get(containerId);
+  if (run?.phase !== "launching" || !("task" in run) || run.kill) return;
+  if (turn.state.frameworks.get(run.frameworkId)?.info.wants_launch_progress)
+    save(turn, report(turn, run, { state: "TASK_STARTING", source: "SOURCE_EXECUTOR", launchProgress }));
 }
 
 function reportStarting(turn: Turn, run: TaskRun): TaskRun {

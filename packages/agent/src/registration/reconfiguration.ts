@@ -1,4 +1,4 @@
-import { containsResources, formatResources, failedPartAttributes, hasMarker } from "@mesolite/resources";
+import { containsResources, failedPartAttributes, formatResources, gpuModelAttributeName, hasMarker } from "@mesolite/resources";
 import { AgentInfo, type Attribute } from "@mesolite/wire";
 import type { AgentConfig } from "../state/config.ts";
 
@@ -27,7 +27,9 @@ export function forbiddenChange(
 function withoutFailures({ attributes = [], resources = [], ...info }: AgentInfo, ignoresGpus: boolean): AgentInfo {
   return {
     ...info,
-    attributes: attributes.filter(({ name }) => !Object.values(failedPartAttributes).some((marker) => marker.name === name)),
+    attributes: attributes.filter(
+      ({ name }) => name !== gpuModelAttributeName && !Object.values(failedPartAttributes).some((marker) => marker.name === name),
+    ),
     resources: resources.filter(({ name }) => !ignoresGpus || name !== "gpus"),
   };
 }

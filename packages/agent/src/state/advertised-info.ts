@@ -1,12 +1,13 @@
 import {
   addResources,
+  failedPartAttributes,
+  gpuModelAttributeName,
+  hasMarker,
   isPersistentVolume,
   type Resources,
   scalarTotal,
   subtractResources,
   unclaimedVolumesAttributeName,
-  failedPartAttributes,
-  hasMarker,
 } from "@mesolite/resources";
 import type { AgentInfo, Attribute } from "@mesolite/wire";
 import type { AgentState } from "./agent-state.ts";
@@ -25,7 +26,9 @@ export function advertisedInfo(sources: Sources): AgentInfo {
   const info = withReservedGpus(sources);
   const lacking = overcommitted({ ...sources, configuredInfo: info });
   const amounts = lacking.map(({ name, scalar }) => (scalar ? `${name}:${scalar.value}` : name));
+  const [model, ...otherModels] = new Set(sources.config.gpus?.map(({ name }) => name));
   const added = [
+    ...listAttribute(gpuModelAttributeName, model && otherModels.length === 0 ? [model] : []),
     ...listAttribute("mesolite_overcommitted", amounts),
     ...listAttribute(unclaimedVolumesAttributeName, unclaimedVolumes.slice(0, maxListedVolumes)),
     ...(isDockerFailing ? [failedPartAttributes.docker] : []),

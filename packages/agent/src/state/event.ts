@@ -155,6 +155,8 @@ export type AgentEvent =
   /** The agent has started without its Docker Engine, or has connected to it since. */
   | { readonly kind: "dockerChanged"; readonly isFailing: boolean }
   | ContainerAddressed
+  /** More of a container's files or image has arrived. */
+  | { readonly kind: "launchProgressed"; readonly containerId: string; readonly text: string }
   | ContainerStarted
   | ContainerLaunchFailed
   | ContainerExited

@@ -28,6 +28,7 @@ export interface StatusFields {
   readonly source: TaskStatus_Source;
   readonly message?: string;
   readonly reason?: TaskStatus_Reason;
+  readonly launchProgress?: string;
   readonly healthy?: boolean;
   readonly data?: Uint8Array;
   readonly checkStatus?: CheckStatusInfo;
@@ -85,6 +86,7 @@ function statusUpdate(
   // and neither has any of these fields.
   if (message !== undefined) status.message = message;
   if (reason !== undefined) status.reason = reason;
+  if (fields.launchProgress !== undefined) status.launch_progress = fields.launchProgress;
   if (fields.data !== undefined) status.data = fields.data;
   if (fields.healthy !== undefined) status.healthy = fields.healthy;
   if (container.checkStatus !== undefined) status.check_status = container.checkStatus;

@@ -137,6 +137,11 @@ export const jobOperations = {
     method: "POST",
     path: "/v1/jobs/{jobId}/runs",
     summary: "Start a run of a job",
+    query: {
+      onlyFailed: boolean("Repeats only the ranks of an array that did not succeed in its last run. Mesolite only.").default(
+        false,
+      ),
+    },
     responses: { 201: returns(jobRunSchema, "The new run.") },
     errors: { 404: ["jobNotFound"], 409: ["conflict"], 422: ["runTooLarge"] },
   },

@@ -6,7 +6,6 @@ import { Readable } from "node:stream";
 import type { CopyReport } from "@mesolite/net";
 import {
   byteString,
-  type Chunks,
   copiedName,
   fileErrorText,
   type FileNode,
@@ -75,7 +74,7 @@ export async function copyFromContainer(task: Task, path: string, destination: s
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
     process.once(signal, () => process.exit(128 + constants.signals[signal]));
   try {
-    const saved = await save(received(), destination, copiedName(path), options.archive === true);
+    const saved = await saveEntries(readTar(received()), destination, copiedName(path), options.archive === true);
     check(await report());
     if (saved !== undefined) await print(`Downloaded ${saved}\n`);
   } catch (error) {
@@ -84,8 +83,12 @@ export async function copyFromContainer(task: Task, path: string, destination: s
 }
 
 /** The user chooses the name of the copy, never the archive. Returns its path, unless the destination is a stream. */
-async function save(chunks: Chunks, destination: string, name: string, keepsOwners: boolean): Promise<string | undefined> {
-  const entries = readTar(chunks);
+export async function saveEntries(
+  entries: AsyncGenerator<TarEntry, void>,
+  destination: string,
+  name: string,
+  keepsOwners: boolean,
+): Promise<string | undefined> {
   const existing = destination === "-" ? undefined : statSync(destination, { throwIfNoEntry: false });
   if (existing?.isDirectory()) {
     await unpackTree(entries, nodeAt(destination), { name: byteString(name), keepsOwners });

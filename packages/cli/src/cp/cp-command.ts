@@ -17,6 +17,7 @@ import { serviceId } from "../service-id.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
 import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
+import { copyOutputs } from "./copy-outputs.ts";
 
 type CpOptions = LogsOptions & CopyOptions;
 
@@ -38,6 +39,7 @@ export function addCpCommand(program: Command): void {
       `
 An absolute PATH is in the container, and a relative PATH is in its sandbox. A file in the sandbox can also be downloaded after the
 task has finished. Everything else needs a running task and the permission of "mesolite exec", but no program in the image.
+The outputs of a finished job ("mesolite run --output") come from the artifact store, with the files of all ranks together.
 
 Examples
   mesolite cp /shop/web:/etc/nginx .
@@ -55,6 +57,7 @@ async function copy(source: string, destination: string, options: CpOptions): Pr
   if (to && (!from || existsSync(source)))
     return copyToContainer(source, requireRunning(await oneTask(to.name, options)), to.path, options);
   if (!from) throw new CommandError("Either the source or the destination must be NAME:PATH, such as /shop/web:/etc/hosts");
+  if (await copyOutputs(from.name, from.path, destination, options)) return;
   const task = await oneTask(from.name, options);
   if (!from.path.startsWith("/") && !options.archive) {
     try {

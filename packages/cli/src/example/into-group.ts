@@ -1,5 +1,5 @@
 /** The top-level apps, groups and artifact directories of the examples. */
-const names = "(?:cassandra|elasticsearch|greedy|hadoop|spark)";
+const names = "(?:cassandra|elasticsearch|greedy|hadoop|mpi|spark)";
 
 /**
  * Moves the IDs, artifact paths, DNS names and roles in a file of an example into a group.

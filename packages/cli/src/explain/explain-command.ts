@@ -1,7 +1,7 @@
 import { hasMachineNames, withPublicAddresses } from "@mesolite/client";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { bestEffort, marathonAt, masterAt } from "../cluster/request.ts";
 import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
@@ -55,10 +55,14 @@ async function testConnection(from: string, to: string, { json, exitCode, marath
   await print(json === true ? `${JSON.stringify(explanation, null, 2)}\n` : connectionReport(explanation));
 }
 
-async function textOf(found: Awaited<ReturnType<typeof findExplanation>>, { marathon }: Addresses): Promise<string> {
+async function textOf(found: Awaited<ReturnType<typeof findExplanation>>, { marathon, master }: Addresses): Promise<string> {
   if (found.kind === "group") return (await import("./explain-group.ts")).groupReport(found.explanation, Date.now());
   if (found.kind === "frameworks") return frameworksReport(found.explanation);
   const { explanation } = found;
+  if (explanation.schedulerTaskId !== undefined) {
+    const frameworks = await bestEffort(masterAt(master).explain({ taskId: explanation.schedulerTaskId }));
+    return `${appReport(explanation, Date.now())}\n${frameworks ? frameworksReport(frameworks) : "The master reports no framework of this run yet.\n"}`;
+  }
   const service =
     explanation.addresses && hasMachineNames() && (await bestEffort(marathonAt(marathon).services.get(explanation.appId)));
   return appReport(service ? { ...explanation, addresses: withPublicAddresses(service).addresses } : explanation, Date.now());

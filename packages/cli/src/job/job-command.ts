@@ -6,7 +6,7 @@ import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { marathonAt } from "../cluster/request.ts";
 import { findJob, jobRequest, listJobs } from "./jobs-api.ts";
-import { runJob } from "./run-job.ts";
+import { runJob, type RunJobOptions } from "./run-job.ts";
 
 interface ScheduleOptions {
   readonly timezone?: string;
@@ -29,7 +29,8 @@ export function addJobCommand(program: Command): void {
   );
   command(job, "run <job>", "run a job now and wait for it to finish; the exit status is 1 if the run fails")
     .option("--no-wait", "exit as soon as the run has started")
-    .action((id: string, options: Addresses & { readonly wait: boolean }) => act(() => runJob(id, options)));
+    .option("--failed", "repeat only the ranks of an array that did not succeed in its last run")
+    .action((id: string, options: RunJobOptions) => act(() => runJob(id, options)));
   command(job, "stop <job> [run]", "stop all active runs of a job, or one run").action(
     (id: string, run: string | undefined, options: Addresses) => act(() => stopRuns(id, run, options)),
   );

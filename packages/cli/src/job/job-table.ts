@@ -1,8 +1,9 @@
-import type { FinishedJobRun, JobRun, JobRunTask, Schedule } from "@mesolite/api";
+import { type FinishedJobRun, type JobRun, type JobRunTask, outputRetentionDays, type Schedule } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { machineName } from "@mesolite/client";
 import { cleanText } from "../terminal/print.ts";
 import { columns, hostHeader } from "../terminal/columns.ts";
+import { arraySummary, progressText } from "./array-summary.ts";
 import type { Job } from "./jobs-api.ts";
 
 /** Formats a table with one row for each job. */
@@ -28,7 +29,7 @@ function lastText(job: Job, nowMs: number): string {
   const [last] = finishedRuns(job);
   return last === undefined
     ? "-"
-    : `${last.isSuccess ? "succeeded" : "failed"} ${spanText(nowMs - Date.parse(last.run.finishedAt))} ago`;
+    : `${outcomeText(last.run, last.isSuccess)} ${spanText(nowMs - Date.parse(last.run.finishedAt))} ago`;
 }
 
 function nextText({ schedules, dependencies }: Job, nowMs: number): string {
@@ -53,21 +54,27 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
     ...finishedRuns(job).map(({ run, isSuccess }) => finishedRow(run, isSuccess, nowMs)),
   ].map((row) => row.map(cleanText));
   const table = columns([["RUN", "STATE", "STARTED", "DURATION", "TASKS", hostHeader(), "LAST EXIT"], ...runs], width);
+  const [last] = job.activeRuns.length > 0 ? [] : finishedRuns(job);
+  const summary = last && arraySummary(job, last.run);
   return [
     head,
     ...settingsLines(job),
     ...job.schedules.map((schedule) => `  ${scheduleText(schedule, nowMs)}`),
     "",
     runs.length > 0 ? table : "The job has not run yet.\n",
+    ...(summary === undefined ? [] : [`${summary}\n`]),
   ].join("\n");
 }
 
-function settingsLines({ priority, parallelism, gang, revocable, timeLimitSeconds, run, managedBy }: Job): string[] {
+function settingsLines({ priority, parallelism, gang, array, revocable, timeLimitSeconds, run, managedBy }: Job): string[] {
   const settings = [
     ...(run.app === undefined ? [] : [`${managedBy ? "defined by" : "runs with"} the app ${run.app}`]),
     ...(priority === undefined ? [] : [`priority ${priority}`]),
     ...(parallelism === undefined ? [] : [`parallelism ${parallelism}`]),
     ...(gang ? ["gang"] : []),
+    ...(array ? [array.maxConcurrent ? `array of ${array.maxConcurrent} at a time` : "array"] : []),
+    ...(run.framework ? ["registers a framework"] : []),
+    ...(run.outputs?.length ? [`keeps ${cleanText(run.outputs.join(" and "))} for ${outputRetentionDays} days`] : []),
     ...(timeLimitSeconds === undefined ? [] : [`time limit ${spanText(timeLimitSeconds * 1000)}`]),
     ...(revocable ? ["may use revocable CPUs"] : []),
   ];
@@ -89,9 +96,8 @@ function activeRow(run: JobRun, nowMs: number): string[] {
   return [id, state, agoText(createdAt, nowMs), "-", count, machineName(tasks.at(-1)?.host ?? "-"), exitText(before) ?? "-"];
 }
 
-function progressText({ total, running, succeeded }: NonNullable<JobRun["ranks"]>, isStopping: boolean): string {
-  const waiting = isStopping ? 0 : total - running - succeeded;
-  return `${running} running, ${waiting > 0 ? `${waiting} waiting, ` : ""}${succeeded} of ${total} done`;
+function outcomeText({ reason }: Pick<FinishedJobRun, "reason">, isSuccess: boolean): string {
+  return isSuccess ? "succeeded" : reason === "stopped" ? "canceled" : "failed";
 }
 
 function exitText(task: JobRunTask | undefined): string | undefined {
@@ -114,7 +120,7 @@ function finishedRow(
   const why = reason === undefined ? exitText(lastTask) : reasons[reason];
   return [
     id,
-    isSuccess ? "succeeded" : "failed",
+    outcomeText({ reason }, isSuccess),
     agoText(createdAt, nowMs),
     took,
     String(taskCount),

@@ -27,13 +27,14 @@ export async function appOfRun(name: string, marathon: string): Promise<string> 
 
 /** An older Marathon would ignore these settings, and run the command without them. @throws CommandError */
 export async function checkSupport(job: JobInput, marathon: string): Promise<void> {
-  const { app, entrypoint, stdin, tty } = job.run;
-  if ((app ?? entrypoint ?? stdin ?? tty) === undefined) return;
+  const { app, entrypoint, stdin, tty, workdir, outputs, framework, gpuModel, restart } = job.run;
+  const isBatch = (job.array ?? workdir ?? outputs ?? framework ?? gpuModel ?? restart) !== undefined;
+  if ((app ?? entrypoint ?? stdin ?? tty) === undefined && !isBatch) return;
   const body = { ...job, run: { ...job.run, args: ["true"], artifacts: [] } };
   const request = { body, query: { dryRun: true }, isReadOnly: true };
   const { warnings } = await queueRequest(marathonAt(marathon).write("POST", "/v1/runs", request));
   if (warnings.length > 0)
     throw new CommandError(
-      "This cluster does not support --app, --entrypoint, -i and -t. Upgrade Mesolite on its master machines",
+      `This cluster does not support ${isBatch ? "one of these options" : "--app, --entrypoint, -i and -t"}. Upgrade Mesolite on its master machines`,
     );
 }

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { JobRunTask } from "@mesolite/api";
+import type { JobRun, JobRunTask } from "@mesolite/api";
 import { ClientError, machineName, type MarathonClient } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { arraySummary, progressText } from "../job/array-summary.ts";
 import type { Job } from "../job/jobs-api.ts";
 import { logFile, LogProblem } from "../logs/log-file.ts";
 import { logOutput } from "../logs/log-output.ts";
@@ -53,6 +54,7 @@ export async function followRun({ jobId, addresses, stop, input }: FollowedRun):
   const startMs = performance.now();
   const pause = (): Promise<void> => sleep(Math.min(pollMs.max, Math.max(pollMs.min, (performance.now() - startMs) / 10)));
   const explain = waitReporter(client, jobId);
+  const reportProgress = progressReporter(jobId);
   const copies = new Map<string, Promise<boolean>>();
   const latest = new Map<string, JobRunTask>();
   const preempted = new Set<string>();
@@ -74,7 +76,7 @@ export async function followRun({ jobId, addresses, stop, input }: FollowedRun):
   };
   for (; ; await pause()) {
     const job = await throughFailover(() => client.jobs.get(jobId, { embed: ["activeRuns", "history"] }));
-    const { id, tasks, result, isStopping } = progressOf(job, runId);
+    const { id, tasks, result, isStopping, ranks } = progressOf(job, runId);
     runId = id;
     live = new Set(tasks.filter(({ completedAt }) => completedAt === null).map((task) => task.id));
     for (const task of tasks) latest.set(task.id, task);
@@ -82,7 +84,8 @@ export async function followRun({ jobId, addresses, stop, input }: FollowedRun):
     if (input && started && reader === undefined) void attach(started.id);
     if (reader !== undefined && !live.has(reader) && !result)
       inputProblem ??= "the run was interrupted, and cannot read its input again";
-    for (const task of tasks) {
+    if (job.array && ranks) reportProgress(progressText(ranks, isStopping === true));
+    for (const task of job.array ? [] : tasks) {
       frameworkId ||= (await throughFailover(() => client.info())).frameworkId ?? "";
       if (!copies.has(task.id))
         copies.set(
@@ -91,8 +94,11 @@ export async function followRun({ jobId, addresses, stop, input }: FollowedRun):
         );
       if (!task.isPreempted || preempted.has(task.id)) continue;
       preempted.add(task.id);
-      note(`${cleanText(task.message ?? "Preempted")}. The run is queued again, and will start from the beginning`);
+      note(
+        `${cleanText(task.message ?? "Preempted")}. The run is queued again, and will start ${job.run.outputs ? "with its saved outputs" : "from the beginning"}`,
+      );
     }
+    if (result && job.array) return result;
     if (result) {
       if (stop.aborted) return Promise.race([Promise.allSettled(copies.values()), sleep(stoppedOutputMs)]).then(() => result);
       const lastAttempt = new Map(tasks.map((task) => [task.rank, task.id]));
@@ -103,7 +109,7 @@ export async function followRun({ jobId, addresses, stop, input }: FollowedRun):
       return { exitStatus: noExitStatus, problem: "the run has succeeded, but its output is incomplete" };
     }
     if ((stop.aborted || inputProblem !== undefined) && !isStopping) await bestEffort(client.jobs.stopRun(jobId, runId));
-    else await explain(!started && !isStopping);
+    else await explain(!started && !isStopping && !(job.array && tasks.length > 0));
   }
 }
 
@@ -113,11 +119,13 @@ interface Progress {
   readonly id: string;
   readonly tasks: readonly JobRunTask[];
   readonly isStopping?: true | undefined;
+  readonly ranks?: JobRun["ranks"];
   readonly result?: RunResult;
 }
 
 /** @param runId empty until the ID of the job's only run is known */
-function progressOf({ activeRuns, history }: Job, runId: string): Progress {
+function progressOf(job: Job, runId: string): Progress {
+  const { activeRuns, history } = job;
   const isOwn = ({ id }: { readonly id: string }): boolean => runId === "" || id === runId;
   const active = activeRuns.find(isOwn);
   if (active) return active;
@@ -125,7 +133,12 @@ function progressOf({ activeRuns, history }: Job, runId: string): Progress {
   const run = succeeded ?? history.failedFinishedRuns.find(isOwn);
   if (!run) return { id: runId, tasks: [], result: { exitStatus: noExitStatus, problem: "the run no longer exists" } };
   const tasks = run.rankTasks ?? (run.lastTask ? [run.lastTask] : []);
-  return { id: run.id, tasks, result: succeeded ? { exitStatus: 0 } : failureOf(run) };
+  const { exitStatus, problem }: RunResult = succeeded ? { exitStatus: 0 } : failureOf(run);
+  return {
+    id: run.id,
+    tasks,
+    result: { exitStatus, problem: [problem, arraySummary(job, run)].filter(Boolean).join(". ") || undefined },
+  };
 }
 
 function outputsOf(
@@ -159,6 +172,15 @@ async function copyOutput(outputs: readonly TaskOutput[], state: () => TaskState
       note(`cannot read all output of the task on ${machineName(task.host ?? "its agent")}: ${problem.message}`);
     return !problem;
   }
+}
+
+function progressReporter(jobId: string): (text: string) => void {
+  let [reported, dueAtMs] = ["", performance.now() + firstExplainMs];
+  return (text) => {
+    if (text === reported || performance.now() < dueAtMs) return;
+    [reported, dueAtMs] = [text, performance.now() + explainIntervalMs];
+    note(`${jobId}: ${text}`);
+  };
 }
 
 /** Returns a function that reports why the run waits, whenever the reason has changed. */

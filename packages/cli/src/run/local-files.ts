@@ -1,12 +1,15 @@
+import { mkdtempSync, rmSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { basename, isAbsolute } from "node:path";
-import { artifactRoute, type JobInput } from "@mesolite/api";
+import { tmpdir } from "node:os";
+import { basename, isAbsolute, join, resolve } from "node:path";
+import { artifactRoute, artifactSizeText, type JobInput } from "@mesolite/api";
 import { isDrivePath, linuxMode } from "@mesolite/net/archive";
-import { artifactTimeoutMs, readArtifacts } from "../artifact/artifacts-api.ts";
+import { artifactTimeoutMs, failOnFile, filesText, readArtifacts } from "../artifact/artifacts-api.ts";
 import { putArtifacts } from "../artifact/put-artifacts.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { note } from "../logs/note.ts";
 import { CommandError } from "../report.ts";
+import { cleanText } from "../terminal/print.ts";
 
 /** Protects the files of a command that is still uploading, and so has no job yet. */
 const minAgeMs = 24 * 3_600_000;
@@ -14,8 +17,8 @@ const minAgeMs = 24 * 3_600_000;
 /** The fetcher does not extract an executable, and some file systems mark every file as one. */
 const archivePattern = /\.(tar|tgz|tbz2|txz|zip|gz|bz2|xz)$/;
 
-/** Uploads the files that the job names by a relative path, and returns a job that fetches these copies. @throws CommandError */
-export async function withLocalFiles(job: JobInput, marathon: string): Promise<JobInput> {
+/** Uploads the files that the job names by a relative path and the directory of `--upload`, and returns a job that fetches these copies. @throws CommandError */
+export async function withLocalFiles(job: JobInput, marathon: string, directory?: string): Promise<JobInput> {
   const segments = job.id.split(".");
   const root = ["", ...segments.slice(0, -1), "run-uploads"].join("/");
   const uploads = new Map<string, string>();
@@ -32,13 +35,35 @@ export async function withLocalFiles(job: JobInput, marathon: string): Promise<J
     uploads.set(path, file);
     artifacts.push({ uri: `artifact://${path}`, executable });
   }
-  if (uploads.size === 0) return job;
+  if (uploads.size === 0 && directory === undefined) return job;
   await removeUnusedUploads(root, marathon);
+  if (directory !== undefined) {
+    const path = `${root}/${segments.at(-1)}/${segments.at(-1)}.tar`;
+    await uploadDirectory(directory, path, marathon).catch(failOnFile);
+    artifacts.unshift({ uri: `artifact://${path}`, cache: true });
+  }
   for (const [path, file] of uploads) {
     note(`uploading ${file} for ${job.id}`);
     await putArtifacts(isAbsolute(file) ? file : `./${file}`, path, marathon);
   }
   return { ...job, run: { ...job.run, artifacts } };
+}
+
+const maxNamed = 5;
+
+async function uploadDirectory(directory: string, path: string, marathon: string): Promise<void> {
+  const { packDirectory } = await import("./pack-directory.ts");
+  const scratch = mkdtempSync(join(tmpdir(), "mesolite-"));
+  try {
+    const archive = join(scratch, "upload.tar");
+    const { files, bytes, ignored } = await packDirectory(directory, archive);
+    const more = ignored.length > maxNamed ? ` and ${ignored.length - maxNamed} more` : "";
+    const without = ignored.length > 0 ? `, without the ignored ${cleanText(ignored.slice(0, maxNamed).join(", "))}${more}` : "";
+    note(`uploading ${filesText(files)} (${artifactSizeText(bytes)}) from ${resolve(directory)}${without}`);
+    await putArtifacts(archive, path, marathon);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 /** @throws CommandError unless the file can arrive in a sandbox under its own name */
@@ -49,7 +74,7 @@ async function modeOf(file: string): Promise<number> {
       error.code === "ENOENT" ? "no such file on this computer. For a stored file, use artifact:///PATH" : error.message,
     );
   });
-  const advice = "Fetch it in a .tar or .zip file, which is extracted in the sandbox";
+  const advice = "Fetch it in a .tar or .zip file, which is extracted in the sandbox, or use --upload";
   if (stats.isDirectory()) throw problem(`it is a directory. ${advice}`);
   if (/^\.|[%?#'\\]/.test(basename(file))) throw problem(`the name starts with a dot or contains one of % ? # ' \\. ${advice}`);
   return linuxMode(file, stats);

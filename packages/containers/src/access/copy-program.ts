@@ -3,7 +3,17 @@
  * writes a `CopyReport` to stderr. Descriptor 3 is the container's root directory, and 4 its `cgroup.procs`.
  */
 import { readSync, writeFileSync } from "node:fs";
-import { byteString, copiedName, fileErrorText, packTree, readTar, unpackTree, writeTar } from "@mesolite/net/archive";
+import {
+  byteString,
+  copiedName,
+  fileErrorText,
+  type FileNode,
+  packTree,
+  readTar,
+  type TarEntry,
+  unpackTree,
+  writeTar,
+} from "@mesolite/net/archive";
 import { containerNode, resolveIn } from "./container-node.ts";
 import type { CopyJob } from "./start-copy.ts";
 
@@ -30,7 +40,7 @@ try {
 if (counts.skipped > maxListed) skipped.push(`${counts.skipped - maxListed} more files`);
 writeFileSync(2, `\n${JSON.stringify({ error: problem, skipped })}`);
 
-async function copy({ direction, path, keepsOwners, user }: CopyJob): Promise<void> {
+async function copy({ direction, path, paths, keepsOwners, user }: CopyJob): Promise<void> {
   // If an upload fills the container's memory, the kernel should kill this process rather than the task.
   if (needsCgroup) writeFileSync("/proc/self/oom_score_adj", "1000");
   // This happens only now, because the user may be unable to read Node.js and this program.
@@ -40,11 +50,21 @@ async function copy({ direction, path, keepsOwners, user }: CopyJob): Promise<vo
     process.setuid!(user.uid);
   }
   process.umask(0);
-  const { directory, name } = resolveIn(containerNode(3, chargeMemory), byteString(path));
-  if (direction === "in")
+  if (direction === "in") {
+    const { directory, name } = resolveIn(containerNode(3, chargeMemory), byteString(path));
     return unpackTree(readTar(input()), directory, { name, keepsOwners, needsDirectory: /\/\.?$/.test(path) });
-  const top = name === undefined ? directory : directory.child(name);
-  for await (const chunk of writeTar(packTree(top, copiedName(byteString(path)), onSkip))) writeFileSync(1, chunk);
+  }
+  const entries = paths ? entriesOf(paths) : packTree(nodeAt(path), copiedName(byteString(path)), onSkip);
+  for await (const chunk of writeTar(entries)) writeFileSync(1, chunk);
+}
+
+function nodeAt(path: string): FileNode {
+  const { directory, name } = resolveIn(containerNode(3, chargeMemory), byteString(path));
+  return name === undefined ? directory : directory.child(name);
+}
+
+function* entriesOf(paths: readonly string[]): Generator<TarEntry> {
+  for (const path of paths) yield* packTree(nodeAt(`/${path}`), byteString(path), onSkip);
 }
 
 function onSkip(message: string, isError: boolean): void {

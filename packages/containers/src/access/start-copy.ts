@@ -3,7 +3,7 @@
  * sees neither tmpfs mounts nor containers without an image.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { existsSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { constants, open, rmdir } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
@@ -24,6 +24,8 @@ interface CopyRequest {
 export interface CopyJob extends CopyRequest, Pick<Credentials, "user"> {
   /** Set for an upload to a container that has a memory cgroup. */
   readonly freeMemoryBytes: number | undefined;
+  /** Replaces `path`. Each of these keeps its whole path in the archive. */
+  readonly paths?: readonly string[];
 }
 
 export interface Copy {
@@ -52,22 +54,38 @@ export async function startCopy(entry: ContainerEntry, request: CopyRequest): Pr
     const isRoot = process.getuid?.() === 0;
     const user = isRoot && credentials.user?.uid ? credentials.user : undefined;
     const prefix = isRoot && !user ? limitRoot(credentials) : [];
-    const [file, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "--no-opt", program];
     const job: CopyJob = { ...request, user, freeMemoryBytes: cgroup?.freeBytes };
-    const env = { MESOLITE_COPY: JSON.stringify(job), UV_USE_IO_URING: "0" };
-    const child = spawn(...withoutPriority(file, args), {
-      cwd: "/",
-      env,
-      stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.procs.fd ?? "ignore"],
-    });
+    const child = spawnProgram(prefix, job, [root.fd, cgroup?.procs.fd ?? "ignore"]);
     // If the container exits while the copy is in its cgroup, the engine fails to remove that, and does not retry.
     child.once("exit", () => {
       if (cgroup && !existsSync(`/proc/${entry.pid}`)) rmdir(cgroup.directory).catch(() => undefined);
     });
-    return watch(child as ChildProcessWithoutNullStreams);
+    return watch(child);
   } finally {
     for (const handle of [root, cgroup?.procs]) handle?.close().catch(() => undefined);
   }
+}
+
+/** Archives paths of a sandbox whose container has exited. A link cannot lead out of the sandbox. */
+export function packSandbox(sandboxDir: string, paths: readonly string[]): Copy {
+  const root = openSync(sandboxDir, constants.O_DIRECTORY | constants.O_NOFOLLOW);
+  try {
+    const job: CopyJob = { direction: "out", path: "/", paths, keepsOwners: false, user: undefined, freeMemoryBytes: undefined };
+    return watch(spawnProgram([], job, [root]));
+  } finally {
+    closeSync(root);
+  }
+}
+
+function spawnProgram(
+  prefix: readonly string[],
+  job: CopyJob,
+  descriptors: readonly (number | "ignore")[],
+): ChildProcessWithoutNullStreams {
+  const [file, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "--no-opt", program];
+  const env = { MESOLITE_COPY: JSON.stringify(job), UV_USE_IO_URING: "0" };
+  const child = spawn(...withoutPriority(file, args), { cwd: "/", env, stdio: ["pipe", "pipe", "pipe", ...descriptors] });
+  return child as ChildProcessWithoutNullStreams;
 }
 
 /** Any other user loses all capabilities when the program switches to it. */

@@ -1,6 +1,7 @@
 /** The steps that turn a spec into a running Docker container. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { type ContainerSpec, err, ok, oneLine, type Result } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
@@ -96,6 +97,7 @@ export async function launchDocker(
     user: user.value,
     signal,
     onUri,
+    onBytes: (bytes, totalBytes) => progress({ kind: "received", bytes, totalBytes }),
   });
   if (!fetched.ok) return fetched;
   const ownConfig = (): SandboxConfig =>
@@ -106,7 +108,8 @@ export async function launchDocker(
   if (!image.ok) return image;
   const defaults = image.value || undefined; // A holder's image has no defaults.
   if (defaults) body.value["Image"] = defaults.reference;
-  if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
+  if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] ||= dependencies.settings.sandboxDirectory;
+  if (spec.docker.workdir) body.value["WorkingDir"] = resolve(dependencies.settings.sandboxDirectory, spec.docker.workdir);
   const giveUploads = await dependencies.launching.uploads.place(spec, body.value, signal);
   const mounted = withImageVolumes(spec, defaults?.volumes ?? [], body.value);
   const emptyVolumes = await dependencies.seeder.seed(mounted, defaults?.reference ?? spec.docker.image, signal);

@@ -31,7 +31,9 @@ async function storedImage(
 ): Promise<Result<ImageDefaults>> {
   const { image, owner } = docker;
   const onLoad = (): void => void (signal.aborted || progress({ kind: "pulling", image }));
-  const loading = loader?.ensure(image, owner, onLoad).catch(({ message }: Error) => err(message));
+  const loading = loader
+    ?.ensure(image, owner, onLoad, (bytes, totalBytes) => progress({ kind: "received", bytes, totalBytes }))
+    .catch(({ message }: Error) => err(message));
   const tag = loading
     ? await unlessKilled(loading, signal)
     : err("this agent does not know the artifact store; start it with --marathon");
@@ -39,7 +41,7 @@ async function storedImage(
 }
 
 async function otherImage(request: ImageRequest, { puller }: ImageProviders): Promise<Result<ImageDefaults>> {
-  const { docker, ownConfig, signal } = request;
+  const { docker, ownConfig, signal, progress } = request;
   const { imageIds = [] } = docker;
   const image = parseImageName(docker.image);
   const confinedTo = docker.isConfined && ownConfig;
@@ -57,8 +59,11 @@ async function otherImage(request: ImageRequest, { puller }: ImageProviders): Pr
       );
     if (present) return ok(present);
   }
-  request.progress({ kind: "pulling", image: image.full });
-  const pulled = await unlessKilled(puller.pull(image, ownConfig()), signal);
+  progress({ kind: "pulling", image: image.full });
+  const pulled = await unlessKilled(
+    puller.pull(image, ownConfig(), (bytes, totalBytes) => progress({ kind: "received", bytes, totalBytes })),
+    signal,
+  );
   return pulled.ok ? ok(await puller.defaultsOf(image)) : pulled;
 }
 

@@ -1,6 +1,7 @@
 /** Loads images from the cluster's artifact store into the engine, and removes those that the store no longer has. */
 import { Readable } from "node:stream";
 import { err, type FetchOwner, type ImageManifest, ok, parseStoredImage, type Result, storedImageText } from "@mesolite/base";
+import { DownloadProgress, type OnBytes } from "../download-progress.ts";
 import type { ImageSource } from "../fetcher/artifact-source.ts";
 import { type Engine, EngineError } from "./engine.ts";
 import { imageArchive } from "./image-archive.ts";
@@ -21,6 +22,7 @@ export class ImageLoader {
   readonly #engine: Engine;
   readonly #source: ImageSource;
   readonly #gc: ImageGc | undefined;
+  readonly #progress = new DownloadProgress();
   readonly #loads = new SharedCalls<Result<void>>();
   readonly #lookups = new SharedCalls<readonly string[]>();
   /** The loads in progress, by the first layer that each of them downloads. */
@@ -46,7 +48,7 @@ export class ImageLoader {
    * Has Marathon check the task's access, even if the engine has the image. A load continues if the launch is cancelled.
    * @returns the image's tag in the engine
    */
-  async ensure(reference: string, owner: FetchOwner | undefined, onLoad: () => void): Promise<Result<string>> {
+  async ensure(reference: string, owner: FetchOwner | undefined, onLoad: () => void, onBytes?: OnBytes): Promise<Result<string>> {
     const name = parseStoredImage(reference);
     if (!name) return err("expected mesolite.internal/GROUP/NAME:TAG");
     if (!owner) return err("only tasks and executors can use a stored image");
@@ -55,13 +57,16 @@ export class ImageLoader {
     const tag = parseImageName(storedImageText({ ...name, id: found.ok ? found.value.id : name.id })).full;
     if (!(await this.#inspect(tag))) onLoad();
     // An engine may show the tag before the load has finished, so the deciding lookup is part of the shared call.
-    const loaded = await this.#loads.run(tag, async () => {
+    const provide = async (report: OnBytes): Promise<Result<void>> => {
       if (await this.#inspect(tag)) return ok(undefined);
       if (!found.ok) return err(found.error.message);
       if (found.value.problem !== undefined) return err(found.value.problem);
-      const load = (): Promise<Result<void>> => this.#load(tag, found.value);
+      const load = (): Promise<Result<void>> => this.#load(tag, found.value, report);
       return this.#gc?.recordPull(tag, load) ?? load();
-    });
+    };
+    // An image waits for the load of another one with the same lower layers.
+    const key = (found.ok && found.value.layers[0]?.diffId) || tag;
+    const loaded = await this.#progress.during(key, onBytes, (report) => this.#loads.run(tag, () => provide(report)));
     return loaded.ok ? ok(tag) : loaded;
   }
 
@@ -75,7 +80,7 @@ export class ImageLoader {
     }
   }
 
-  async #load(tag: string, manifest: ImageManifest): Promise<Result<void>> {
+  async #load(tag: string, manifest: ImageManifest, onBytes: OnBytes): Promise<Result<void>> {
     const info = await this.#engine.call<{ DriverStatus?: readonly (readonly string[])[] | null }>({
       method: "GET",
       path: "/info",
@@ -87,7 +92,7 @@ export class ImageLoader {
       const first = manifest.layers[present]?.diffId;
       const other = this.#downloads.get(first);
       if (!other) {
-        const sending = this.#send(tag, manifest, present, isOci).finally(() => this.#downloads.delete(first));
+        const sending = this.#send(tag, manifest, present, isOci, onBytes).finally(() => this.#downloads.delete(first));
         this.#downloads.set(first, sending);
         return sending;
       }
@@ -96,10 +101,16 @@ export class ImageLoader {
   }
 
   /** Never rejects. */
-  async #send(tag: string, manifest: ImageManifest, presentLayers: number, isOci: boolean): Promise<Result<void>> {
+  async #send(
+    tag: string,
+    manifest: ImageManifest,
+    presentLayers: number,
+    isOci: boolean,
+    onBytes: OnBytes,
+  ): Promise<Result<void>> {
     const { signal } = this.#closing;
     const archive = imageArchive(manifest, { tag, presentLayers, isOci, read: (blob) => this.#source.read(blob, signal) });
-    const body = Readable.from(archive, { objectMode: false });
+    const body = Readable.from(counted(archive, onBytes), { objectMode: false });
     const failure = await this.#engine
       .stream({ method: "POST", path: "/images/load", query: { quiet: "1" }, body, signal })
       .then(progressFailure)
@@ -110,7 +121,7 @@ export class ImageLoader {
     if (failure === undefined) return ok(undefined);
     await this.#remove(tag);
     // The engine may have lost a layer since it was asked.
-    return presentLayers > 0 && !errored ? this.#send(tag, manifest, 0, isOci) : err(errored?.message ?? failure);
+    return presentLayers > 0 && !errored ? this.#send(tag, manifest, 0, isOci, onBytes) : err(errored?.message ?? failure);
   }
 
   /** An engine can reuse a layer only on top of the same lower layers. */
@@ -143,5 +154,13 @@ export class ImageLoader {
 
   async #remove(tag: string): Promise<void> {
     await this.#engine.call({ method: "DELETE", path: imagePath(tag) }).catch(() => {});
+  }
+}
+
+async function* counted(chunks: AsyncIterable<Uint8Array>, onBytes: OnBytes): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    onBytes((bytes += chunk.length), undefined);
+    yield chunk;
   }
 }

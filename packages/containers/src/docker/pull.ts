@@ -1,6 +1,7 @@
 /** Finds and pulls images. Concurrent launches of the same image share one lookup and one pull. */
 import { hash } from "node:crypto";
 import { err, errorMessage, isStoredImage, ok, type Result, imageDetailsOf } from "@mesolite/base";
+import { DownloadProgress, type OnBytes } from "../download-progress.ts";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
 import type { ImageGc } from "./image-gc.ts";
@@ -34,6 +35,7 @@ export class ImagePuller {
   readonly #isIsolated: () => boolean;
   readonly #lookups = new SharedCalls<ImageResponse>();
   readonly #privatePulls = new Set<ImageName>();
+  readonly #progress = new DownloadProgress();
   readonly #pulls = new SharedCalls<Result<void>>();
 
   /**
@@ -97,17 +99,19 @@ export class ImagePuller {
    * Pulls an image. The pull continues even if the launch that requested it is cancelled. Concurrent launches share one pull only
    * if they have the same credentials, so that a task never gets an image through another task's credentials.
    */
-  async pull(image: ImageName, own: SandboxConfig): Promise<Result<void>> {
+  async pull(image: ImageName, own: SandboxConfig, onBytes?: OnBytes): Promise<Result<void>> {
     if (isStoredImage(image.full))
       return err(`${image.full} is a stored image, which this Marathon does not support; upgrade it`);
     const agentConfig = this.#agentConfig();
     const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
     const key = `${image.full} ${auth ?? ""}`;
-    const pull = (): Promise<Result<void>> => this.#pull(image, auth);
     const login = loginOf(image, own);
     if (login !== undefined) this.#privatePulls.add(image);
-    const pulled = await this.#pulls
-      .run(key, () => this.#gc?.recordPull(image.full, pull, login) ?? pull())
+    const pulled = await this.#progress
+      .during(key, onBytes, (report) => {
+        const pull = (): Promise<Result<void>> => this.#pull(image, auth, report);
+        return this.#pulls.run(key, () => this.#gc?.recordPull(image.full, pull, login) ?? pull());
+      })
       .finally(() => this.#privatePulls.delete(image));
     return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
   }
@@ -117,7 +121,7 @@ export class ImagePuller {
     return this.#pulls.run(holderImage, () => ensureHolderImage(this.#engine));
   }
 
-  async #pull(image: ImageName, auth: string | undefined): Promise<Result<void>> {
+  async #pull(image: ImageName, auth: string | undefined, onBytes: OnBytes): Promise<Result<void>> {
     try {
       const stream = await this.#engine.stream({
         method: "POST",
@@ -125,7 +129,7 @@ export class ImagePuller {
         query: { fromImage: image.repository, tag: image.tag },
         headers: auth === undefined ? {} : { "X-Registry-Auth": auth },
       });
-      const failure = await progressFailure(stream);
+      const failure = await progressFailure(stream, onBytes);
       return failure === undefined ? ok(undefined) : err(`could not pull image ${image.full}: ${failure}`);
     } catch (error) {
       return err(`could not pull image ${image.full}: ${errorMessage(error)}`);

@@ -3,11 +3,13 @@ import type { IncomingMessage } from "node:http";
 import { type FileHandle, rm } from "node:fs/promises";
 import { redactUrlIn } from "@mesolite/base";
 import { credentialsIn } from "@mesolite/net/proxies";
+import type { OnBytes } from "../download-progress.ts";
 import { type HttpRequestOptions, httpRequest } from "./http-request.ts";
 import { openTarget } from "./open-target.ts";
 
 export interface DownloadOptions extends HttpRequestOptions {
   readonly signal: AbortSignal;
+  readonly onBytes?: OnBytes;
   /**
    * Reserves space in the fetcher cache. Called whenever the next write would exceed the space reserved so far. `bytes` is the
    * total size that the download needs now, and `wanted` is the total size that it would like to reserve. Returns the total size
@@ -84,6 +86,7 @@ async function save(response: IncomingMessage, target: FileHandle, options: Down
       }
       for (let at = 0; at < chunk.length;) at += (await target.write(chunk, at)).bytesWritten;
       progress.bytes = bytes;
+      options.onBytes?.(bytes, announced);
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;

@@ -38,6 +38,8 @@ export interface FetchGrant {
 /** The messages that the process sends after its pid. */
 export type FetchMessage =
   | { readonly kind: "alive" }
+  /** Replaces `alive` if more of a download has arrived. */
+  | { readonly kind: "received"; readonly bytes: number; readonly totalBytes: number | undefined }
   | { readonly kind: "fetching"; readonly item: number }
   /** Requests cache space: `bytes` is the total required and `wanted` is the preferred total. */
   | { readonly kind: "room"; readonly bytes: number; readonly wanted: number }

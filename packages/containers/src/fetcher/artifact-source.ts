@@ -1,4 +1,5 @@
 import type { FetchOwner, ImageManifest, Result, StoredImageName } from "@mesolite/base";
+import type { OnBytes } from "../download-progress.ts";
 
 export interface ArtifactContent {
   readonly sha256: string;
@@ -30,6 +31,9 @@ export interface ArtifactSource {
   normalize(uri: string): string;
   /** Returns the content that an `artifact:` URI names now, if the owner may read it. */
   resolve(uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<ArtifactContent>;
+  has(uri: string, owner: FetchOwner, signal: AbortSignal): Promise<boolean>;
+  /** @param content is called for each attempt. If it throws, nothing is stored */
+  upload(uri: string, owner: FetchOwner, content: () => AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
   /** Writes the verified content to a file that only the agent can read. */
-  download(content: ArtifactContent, file: string, signal: AbortSignal): Promise<void>;
+  download(content: ArtifactContent, file: string, signal: AbortSignal, onBytes?: OnBytes): Promise<void>;
 }

@@ -8,6 +8,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Environment, isOutOfSpace, programBeside } from "@mesolite/base";
+import type { OnBytes } from "../download-progress.ts";
 import { systemPath } from "../process/system-program.ts";
 import type { ScriptRunner, ToolOutcome } from "../process/script-runner.ts";
 import {
@@ -30,6 +31,7 @@ export type FetchOutcome =
 
 export interface FetchListener {
   onItem?(item: number): void;
+  readonly onBytes?: OnBytes | undefined;
   /** @returns the total number of bytes that the process may write */
   onRoom?(bytes: number, wanted: number): Promise<number>;
 }
@@ -178,6 +180,8 @@ export class FetchProcesses {
         return;
       case "fetching":
         return running.listener.onItem?.(parsed.item);
+      case "received":
+        return running.listener.onBytes?.(parsed.bytes, parsed.totalBytes);
       case "room": {
         const grant: FetchGrant = { bytes: (await running.listener.onRoom?.(parsed.bytes, parsed.wanted)) ?? 0 };
         socket.write(`${JSON.stringify(grant)}\n`);
@@ -204,6 +208,8 @@ function parseMessage(line: string): FetchMessage | undefined {
         return { kind: parsed["kind"] };
       case "fetching":
         return { kind: "fetching", item: count("item") };
+      case "received":
+        return { kind: "received", bytes: count("bytes"), totalBytes: count("totalBytes") || undefined };
       case "room":
         return { kind: "room", bytes: count("bytes"), wanted: count("wanted") };
       case "done":

@@ -23,6 +23,7 @@ import { describeFetchError } from "../download/fetch-error.ts";
 
 const [socketPath = "", id = ""] = process.argv.slice(2);
 const agent = connect(socketPath);
+let heartbeat: FetchMessage = { kind: "alive" };
 let granted: (bytes: number) => void = () => undefined;
 
 // By default, Node tries each resolved address for 250 ms, which is too short for a distant server.
@@ -37,7 +38,10 @@ let started = false;
 onLines(agent, Number.POSITIVE_INFINITY, (line) => {
   if (started) return granted((JSON.parse(line) as FetchGrant).bytes);
   started = true;
-  setInterval(() => send({ kind: "alive" }), heartbeatIntervalMs);
+  setInterval(() => {
+    send(heartbeat);
+    heartbeat = { kind: "alive" };
+  }, heartbeatIntervalMs);
   void perform(JSON.parse(line) as FetchWork).then((last) => agent.end(`${JSON.stringify(last)}\n`, terminateGroup));
 });
 
@@ -74,6 +78,7 @@ async function perform(work: FetchWork): Promise<FetchMessage> {
       bytes += await fetchItem(item, {
         ...work,
         log,
+        onBytes: (received, totalBytes) => (heartbeat = { kind: "received", bytes: received, totalBytes }),
         volumes,
         cachedFd: cachedFds[index],
         ...(work.into === "cache" && { room: reserveCacheSpace }),

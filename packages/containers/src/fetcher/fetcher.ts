@@ -17,6 +17,7 @@ import {
   type UploadSource,
 } from "@mesolite/base";
 import { fetchProxies } from "@mesolite/net/proxies";
+import { DownloadProgress, type OnBytes } from "../download-progress.ts";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../sandbox/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -52,9 +53,10 @@ export interface FetchRequest {
   readonly signal: AbortSignal;
   /** Receives each URI, without its credentials, when its fetch starts. */
   readonly onUri?: (uri: string) => void;
+  readonly onBytes?: OnBytes | undefined;
 }
 
-type CacheRequest = Pick<FetchRequest, "user" | "signal" | "onUri">;
+type CacheRequest = Pick<FetchRequest, "user" | "signal" | "onUri" | "onBytes">;
 
 export interface FetchStatistics {
   /** The number of successful fetches. All URIs of a task count as one fetch. Tasks without URIs are not counted. */
@@ -78,6 +80,7 @@ export class Fetcher {
   readonly #processes: FetchProcesses;
   /** Settings shared by all fetcher processes. */
   readonly #settings: Pick<FetchWork, "stallTimeoutMs" | "hadoop" | "proxies">;
+  readonly #progress = new DownloadProgress();
   readonly #counts = { succeeded: 0, failed: 0 };
 
   constructor(options: FetcherOptions, runner: ScriptRunner) {
@@ -123,7 +126,7 @@ export class Fetcher {
     const { artifacts } = this.#options;
     const outcome =
       plan.value.source.kind === "artifact"
-        ? artifacts && (await this.#artifact(artifacts, value, owner, signal))
+        ? artifacts && (await this.#artifact(artifacts, value, owner, { signal }))
         : await this.#intoCache({ ...plan.value, uri: value }, wanted, { user: undefined, signal });
     if (!outcome) throw new Error("the agent needs --marathon to read the artifact store");
     if (outcome.kind !== "cached") throw new Error(failureOf(outcome, value).error);
@@ -167,14 +170,17 @@ export class Fetcher {
     }
   }
 
-  async #intoSandbox(items: readonly FetchItem[], { sandbox, user, signal, onUri }: FetchRequest): Promise<Failure | undefined> {
+  async #intoSandbox(
+    items: readonly FetchItem[],
+    { sandbox, user, signal, onUri, onBytes }: FetchRequest,
+  ): Promise<Failure | undefined> {
     let current: string | undefined;
     const onItem = (index: number): void => {
       current = items[index]?.uri;
       if (current !== undefined) onUri?.(current);
     };
     const work = { ...this.#settings, directory: sandbox.directory, ...(user && { user }), items, into: "sandbox" as const };
-    const outcome = await this.#processes.run(work, signal, { onItem });
+    const outcome = await this.#processes.run(work, signal, { onItem, onBytes });
     return outcome.kind === "done" ? undefined : failureOf(outcome, current ?? items[0]?.uri);
   }
 
@@ -183,7 +189,7 @@ export class Fetcher {
     const { artifacts } = this.#options;
     if (item.source.kind === "artifact" && artifacts && uri?.owner) {
       request.onUri?.(item.uri);
-      return this.#artifact(artifacts, item.uri, uri.owner, request.signal);
+      return this.#artifact(artifacts, item.uri, uri.owner, request);
     }
     if (item.source.kind !== "http" || !uri?.cache) return undefined;
     request.onUri?.(item.uri);
@@ -191,26 +197,33 @@ export class Fetcher {
   }
 
   /** The store resolves the name for every task, so the cache can serve neither a replaced file nor another team's. */
-  async #artifact(store: ArtifactSource, uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<CacheOutcome> {
+  async #artifact(
+    store: ArtifactSource,
+    uri: string,
+    owner: FetchOwner | undefined,
+    { signal, onBytes }: Omit<CacheRequest, "user">,
+  ): Promise<CacheOutcome> {
+    const read = (content: ArtifactContent): Promise<CacheOutcome> =>
+      this.#progress.during(content.sha256, onBytes, (report) => this.#content(store, content, signal, report));
     try {
       const content = await store.resolve(uri, owner, signal);
-      const outcome = await this.#content(store, content, signal);
+      const outcome = await read(content);
       if (outcome.kind !== "failed") return outcome;
       const latest = await store.resolve(uri, owner, signal); // The file may have been replaced in the meantime.
-      return latest.sha256 === content.sha256 ? outcome : await this.#content(store, latest, signal);
+      return latest.sha256 === content.sha256 ? outcome : await read(latest);
     } catch (error) {
       return signal.aborted ? { kind: "cancelled" } : { kind: "failed", error: describeFetchError(error) };
     }
   }
 
   /** Content that does not fit in the cache is deleted as soon as the task has its copy. */
-  async #content(store: ArtifactSource, content: ArtifactContent, signal: AbortSignal): Promise<CacheOutcome> {
+  async #content(store: ArtifactSource, content: ArtifactContent, signal: AbortSignal, onBytes: OnBytes): Promise<CacheOutcome> {
     const { sha256, sizeBytes: bytes } = content;
     const file = `${this.#directory}/${randomUUID()}`;
     const download = async (cancel: AbortSignal): Promise<FetchOutcome> => {
       try {
         this.#makeDirectory();
-        await guardDisk((stop) => store.download(content, file, stop), this.#directory, cancel);
+        await guardDisk((stop) => store.download(content, file, stop, onBytes), this.#directory, cancel);
         return { kind: "done", bytes };
       } catch (error) {
         return cancel.aborted ? { kind: "cancelled" } : { kind: "failed", error: describeFetchError(error) };
@@ -227,15 +240,21 @@ export class Fetcher {
     return outcome;
   }
 
-  #cached(item: FetchItem, url: string, { user, signal }: CacheRequest): Promise<CacheOutcome> {
+  #cached(item: FetchItem, url: string, { user, signal, onBytes }: CacheRequest): Promise<CacheOutcome> {
     const name = randomUUID();
     const downloadOnly: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
-    return this.#cache.read(`${user?.uid ?? ""} ${url}`, `${this.#directory}/${name}`, signal, (filling) =>
-      this.#fill(downloadOnly, filling, user),
+    const key = `${user?.uid ?? ""} ${url}`;
+    return this.#progress.during(key, onBytes, (report) =>
+      this.#cache.read(key, `${this.#directory}/${name}`, signal, (filling) => this.#fill(downloadOnly, filling, user, report)),
     );
   }
 
-  async #fill(item: FetchItem, { file, signal, onRoom }: CacheFill, user: SystemUser | undefined): Promise<FetchOutcome> {
+  async #fill(
+    item: FetchItem,
+    { file, signal, onRoom }: CacheFill,
+    user: SystemUser | undefined,
+    onBytes: OnBytes,
+  ): Promise<FetchOutcome> {
     try {
       this.#makeDirectory();
       await createFor(user, file); // The agent creates the file, because the task's user cannot create files in this directory.
@@ -243,7 +262,7 @@ export class Fetcher {
       return { kind: "failed", error: `cannot write to the fetcher cache: ${describeFetchError(error)}` };
     }
     const work = { ...this.#settings, directory: this.#directory, ...(user && { user }), items: [item], into: "cache" as const };
-    const outcome = await this.#processes.run(work, signal, { onRoom });
+    const outcome = await this.#processes.run(work, signal, { onRoom, onBytes });
     // Teams may share a user, so that user must not be able to change the finished file.
     if (outcome.kind !== "done" || !user) return outcome;
     return chown(file, process.getuid?.() ?? 0, process.getgid?.() ?? 0).then(

@@ -1,4 +1,6 @@
+import { parseRunPrincipal, type RunPrincipal } from "@mesolite/base";
 import { type AclAction, aclActions, type AclObjects } from "./acl-actions.ts";
+import { isWithinPath } from "./task-scope.ts";
 
 /** The principals or objects of a rule: all, none, or a list of names. */
 export type AclEntity = "ANY" | "NONE" | readonly string[];
@@ -78,7 +80,13 @@ export interface AclDecision {
  * Decides a request by the first rule that matches both the principal and the object. In a rule, NONE matches every principal or
  * object, and a matching rule that contains NONE denies the request.
  */
-export function decide({ rules, permissive }: Acls, { principal, action, object }: AclRequest): AclDecision {
+export function decide(acls: Acls, { principal, action, object }: AclRequest): AclDecision {
+  const run = parseRunPrincipal(principal);
+  if (run)
+    return isDelegated(run, action, object)
+      ? decide(acls, { principal: run.parent || undefined, action, object })
+      : { isAllowed: false };
+  const { rules, permissive } = acls;
   const { kind, needsRule } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
   for (const [rule, { principals, objects }] of (rules[action] ?? []).entries())
@@ -87,11 +95,17 @@ export function decide({ rules, permissive }: Acls, { principal, action, object 
   return { isAllowed: permissive && !needsRule };
 }
 
+/** The framework of a task gets two permissions from the framework that launched the task. */
+function isDelegated({ role }: RunPrincipal, action: AclAction, object: string | undefined): boolean {
+  return action === "run_tasks" || (action === "register_frameworks" && (role === "*" || isWithinPath(object, role)));
+}
+
 /**
  * Whether an action is allowed on every object. Use this when the object is unknown. The result is conservative: if one rule
  * allows an object and a later rule denies it, the result may be false even though the first rule takes precedence.
  */
 export function allowsAll({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
+  if (parseRunPrincipal(principal)) return false;
   for (const { principals, objects } of rules[action] ?? []) {
     if (!coversPrincipal(principals, principal)) continue;
     if (principals === "NONE" || objects === "NONE") return false;
@@ -102,6 +116,7 @@ export function allowsAll({ rules, permissive }: Acls, principal: string | undef
 
 /** Whether the action may be allowed on at least one object. If not, individual objects need not be checked. */
 export function allowsSome({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
+  if (parseRunPrincipal(principal)) return true;
   for (const { principals, objects } of rules[action] ?? []) {
     if (!coversPrincipal(principals, principal)) continue;
     if (principals !== "NONE" && objects !== "NONE" && objects.length > 0) return true;

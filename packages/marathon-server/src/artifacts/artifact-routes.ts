@@ -7,6 +7,7 @@ import {
   type Caller,
   forbiddenArtifact,
   forbiddenArtifactFetch,
+  isOutputOf,
   type MarathonState,
 } from "@mesolite/marathon";
 import {
@@ -51,7 +52,7 @@ interface ArtifactParts {
   readonly url: string;
 }
 
-/** An agent names the task for which it reads. That can only narrow the agent's own access. */
+/** An agent names the task for which it reads. That can only narrow the agent's own access, except to store that task's outputs. */
 export function artifactDenial(
   state: MarathonState,
   caller: Caller,
@@ -60,10 +61,11 @@ export function artifactDenial(
   path: string,
 ): string | undefined {
   const [frameworkId, executorId] = [query.get("frameworkId"), query.get("executorId") ?? ""];
-  const denial = forbiddenArtifact(state, caller, action, path);
-  if (denial || frameworkId === null) return denial?.message;
+  if (frameworkId === null) return forbiddenArtifact(state, caller, action, path)?.message;
   const owner = { frameworkId, executorId, roles: query.getAll("role"), principal: query.get("principal") ?? undefined };
-  return forbiddenArtifactFetch(state, caller, owner, path)?.message;
+  if (action === "write" && !isOutputOf(state, owner, path)) return "Only a running task of a job can store outputs";
+  const denial = forbiddenArtifact(state, caller, action === "write" ? "read" : action, path);
+  return (denial ?? forbiddenArtifactFetch(state, caller, owner, path))?.message;
 }
 
 /** Handlers for `/v2/artifacts`, which Marathon had until 0.16. They host files for `fetch` without a separate file server. */

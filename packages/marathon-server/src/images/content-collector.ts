@@ -1,6 +1,6 @@
 /** Finds out which images and blobs the definitions use, and removes the others. */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { StoredImage } from "@mesolite/api";
+import { outputRetentionDays, parseOutputsPath, type StoredImage } from "@mesolite/api";
 import { parseBlobPath, storedImageText } from "@mesolite/base";
 import type { Sliced } from "@mesolite/marathon";
 import type { ContentUse } from "@mesolite/marathon/stored-content";
@@ -82,6 +82,13 @@ export class ContentCollector {
     return storedAtMs <= restoredAtMs && Date.now() < restoredAtMs + restoreHoldMs;
   }
 
+  async #expireOutputs(): Promise<void> {
+    const { store } = this.#parts;
+    const beforeMs = Date.now() - outputRetentionDays * 86_400_000;
+    const isExpired = (path: string): boolean => (store.catalog.get(path)?.uploadedAtMs ?? Infinity) < beforeMs;
+    for (const { path } of store.catalog.below("")) if (isExpired(path) && parseOutputsPath(path)) await store.remove(path);
+  }
+
   /** Returns the paths of the blobs of some images. */
   *blobsOfImages(isIncluded: (image: ImageRecord) => boolean): Sliced<Set<string>> {
     const paths = new Set<string>();
@@ -105,6 +112,7 @@ export class ContentCollector {
   async collect(): Promise<void> {
     const { store, images, embedded, delayMs } = this.#parts;
     const { catalog, leases } = store;
+    await this.#expireOutputs();
     const blobs = [...catalog.groups.keys()].flatMap((group) => catalog.below(`${group}/_blobs`));
     if (blobs.length + embedded.paths.length + images.list().length === 0) return;
     // Content whose lease is renewed after this time stays, even if the search below misses its new user.

@@ -51,7 +51,12 @@ function timeJson(ms: number): string {
 export function runJson(state: MarathonState, { run, spec }: ActiveRun): JobRun {
   const launched = state.instances.ofApp(spec.id).filter(hasLiveTask);
   const live = launched.toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0)).flatMap(liveTaskJson);
-  const ranks = { total: run.job.parallelism ?? 1, running: launched.length, succeeded: run.finishedRanks?.length ?? 0 };
+  const ranks = {
+    total: run.job.parallelism ?? 1,
+    running: launched.length,
+    succeeded: run.finishedRanks?.length ?? 0,
+    failed: run.job.array && (run.abandonedRanks?.length ?? 0),
+  };
   return {
     id: run.id,
     jobId: run.job.id,
@@ -97,12 +102,13 @@ function stateJson(condition: Condition): string {
     : "TASK_FAILED";
 }
 
-function summaryJson({ successCount, failureCount, lastSuccessAtMs, lastFailureAtMs }: JobHistory): JobHistorySummary {
+function summaryJson({ successCount, failureCount, lastSuccessAtMs, lastFailureAtMs, failed }: JobHistory): JobHistorySummary {
   return {
     successCount,
     failureCount,
     lastSuccessAt: lastSuccessAtMs === undefined ? null : timeJson(lastSuccessAtMs),
     lastFailureAt: lastFailureAtMs === undefined ? null : timeJson(lastFailureAtMs),
+    wasLastCanceled: failed[0]?.ends === "stopped" || undefined,
   };
 }
 
@@ -119,7 +125,7 @@ function historyJson(history: JobHistory): HistoryJson {
  * total number of tasks.
  */
 function finishedJson(
-  { id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun,
+  { id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount, unfinishedRanks }: FinishedRun,
   isSuccess: boolean,
 ): FinishedJobRun {
   const last = decisiveTask(tasks, isSuccess);
@@ -131,6 +137,7 @@ function finishedJson(
     taskCount,
     lastTask: last && endedTaskJson(last, createdAtMs),
     rankTasks: last?.rank === undefined ? undefined : tasks.map((task) => endedTaskJson(task, createdAtMs)),
+    unfinishedRanks,
     dueAt: due && timeJson(due.atMs),
     reason: ends,
   };

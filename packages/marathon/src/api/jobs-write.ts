@@ -9,9 +9,11 @@ import { forgetJob, forgetRun, saveJob, saveMarks, saveRun } from "../jobs/save-
 import { stopRunEarly, startRun, volumeRoleOf } from "../jobs/start-run.ts";
 import { withApp } from "../jobs/with-app.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
-import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
+import { otherRanks } from "../model/job-history.ts";
+import { type ActiveRun, type JobRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
+import { forbiddenFramework } from "../permissions/forbidden-framework.ts";
 import { forbiddenMount } from "../permissions/forbidden-mount.ts";
 import { forbiddenNetwork } from "../permissions/forbidden-network.ts";
 import { forbiddenSidecar } from "../permissions/forbidden-sidecar.ts";
@@ -24,10 +26,12 @@ import { forbidden, type Caller } from "../permissions/permissions.ts";
 import { forbiddenGrowth } from "../permissions/within-quota.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
+import { withOneOffDefaults } from "../runspec/job/one-off-defaults.ts";
 import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf, shownJob, enforcedJobRole, type StoredJob as Job } from "../runspec/job/run-spec.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
-import { marksOf } from "../state/job-state.ts";
+import { upgradeProblem } from "../services/older-machines.ts";
+import { historyOf, marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { mountConflict } from "../volumes/mount-conflicts.ts";
@@ -70,7 +74,7 @@ const resolveOneOff: Resolve = (state, params, request, nowMs) => {
     return err(invalid([violation("/", "a one-off job cannot have schedules or dependencies")]));
   // Starting a run needs this permission, in addition to the one for creating the job.
   const refusal = forbidden(state, request, "create_apps", jobPath(id)) ?? forbidden(state, request, "update_apps", jobPath(id));
-  return refusal ? err(refusal) : change;
+  return refusal ? err(refusal) : ok({ after: withOneOffDefaults(change.value.after) });
 };
 
 /** Keeps the existing schedules, which have their own routes. */
@@ -129,6 +133,8 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
         pathInJob(field, after.run.ucr !== undefined),
       ) ??
       forbiddenNetwork(state, request, before && appOf(before), appOf(after)) ??
+      forbiddenFramework(state, after) ??
+      unsafeDuringUpgrade(state, change.value) ??
       forbiddenSidecar(state, request, before && appOf(before), appOf(after)) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
       conflictingMount(state, request, change.value, appOf);
@@ -166,6 +172,14 @@ function conflictingMount(
   if (refusal) return refusal;
   const conflict = mountConflict(state, before && withRole(before), withRole(after));
   return conflict === undefined ? undefined : invalid([violation("/run/volumes", conflict)]);
+}
+
+/** An older daemon would report success without the outputs, or stop an array at its first failure. */
+function unsafeDuringUpgrade(state: MarathonState, { before, after }: JobChange): Refusal | undefined {
+  const isNew = ({ array, run }: Job): boolean =>
+    (array ?? run.outputs ?? run.workdir ?? run.framework ?? run.restart.maxRetries ?? run.gpuModel) !== undefined;
+  const problem = isNew(after) && !(before && isNew(before)) ? upgradeProblem(state, "this job", "all") : undefined;
+  return problem === undefined ? undefined : invalid([violation("/", problem)]);
 }
 
 function parentPaths({ dependencies }: Job): readonly string[] {
@@ -319,7 +333,7 @@ function putSchedules(
   return shown ? json(scheduleJson(turn.state, shown, turn.nowMs), status) : { status };
 }
 
-export const createRun: Write = (turn, [id = ""], { principal }) =>
+export const createRun: Write = (turn, [id = ""], { principal, query }) =>
   withJob(turn, id, (job) => {
     const { app } = job.run;
     const refusal = app === undefined ? undefined : forbidden(turn.state, { principal }, "update_apps", app);
@@ -330,8 +344,20 @@ export const createRun: Write = (turn, [id = ""], { principal }) =>
       return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
     const size = checkRunSize(turn.state, job);
     if (typeof size === "object") return tooLarge(turn, job, size);
-    return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal })), 201);
+    const repeated = flag(query, "onlyFailed") ? repetitionOf(turn.state, job) : {};
+    if (typeof repeated === "string") return conflict("conflict", `Job '${id}' has no ranks to repeat, because ${repeated}`);
+    return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal, ...repeated })), 201);
   });
+
+/** Returns the state with which a run continues the last one, or why it cannot. */
+function repetitionOf({ jobs }: MarathonState, job: Job): Pick<JobRun, "repeats" | "finishedRanks"> | string {
+  if (!job.array) return "it is not an array";
+  if (jobs.runs.countOf(job.id) > 0) return "a run is still active";
+  const { failed, lastSuccessAtMs = -Infinity } = historyOf(jobs, job.id);
+  const [last] = failed;
+  if (!last?.unfinishedRanks?.length || last.finishedAtMs < lastSuccessAtMs) return "none has failed in its last run";
+  return { repeats: last.repeats ?? last.id, finishedRanks: otherRanks(job, last.unfinishedRanks) };
+}
 
 /** Whether a new run of the job is too large for the agents that Marathon knows, or Marathon does not know their sizes. */
 export function mayBeTooLarge(state: MarathonState, [id = ""]: Params): boolean {

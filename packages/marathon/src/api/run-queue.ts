@@ -1,7 +1,8 @@
 import { type QueuedRun, runQueueLimits } from "@mesolite/api";
 import { isUnblocked } from "../launch-queue/launchable-apps.ts";
+import { driversAhead, inQueueOrder } from "../launch-queue/run-order.ts";
 import { clusterCapacity, instanceAmounts } from "../matching/agent-capacity.ts";
-import { type ActiveRun, inQueueOrder } from "../model/job-run.ts";
+import { type ActiveRun, settledRanksOf } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { needsContent } from "../runspec/stored-images.ts";
 import { viewOf } from "../permissions/permissions.ts";
@@ -28,7 +29,7 @@ export const getRunQueue: Read = (state, _params, request, nowMs) => {
   const lengths = new Map<string, number>();
   const waiting: Required<Entry>[] = [];
   const others: Entry[] = [];
-  for (const active of [...state.jobs.runs.all()].sort(inQueueOrder)) {
+  for (const active of inQueueOrder(state, [...state.jobs.runs.all()])) {
     const { id, role } = active.spec;
     if (active.run.ends || !state.queue.get(id)?.scheduled) others.push({ active });
     else {
@@ -72,12 +73,14 @@ function* queuePieces(
   yield `],"omitted":${Math.max(0, visible - limit)},"restricted":${restricted}}`;
 }
 
-function reasonOf(now: ReadContext, { active: { spec }, position }: Entry, fitsCluster: boolean): QueuedRun["reason"] {
+function reasonOf(now: ReadContext, { active: { run, spec }, position }: Entry, fitsCluster: boolean): QueuedRun["reason"] {
   const { state, nowMs } = now;
   if (!state.isSubscribed) return "notConnected";
   if (unavailableSecrets(state, spec)) return "secrets";
   if (needsContent(spec, state.config.restoringContent)) return "content";
   if (delayLeftMs(state.queue.get(spec.id), spec, nowMs) > 0) return "backoff";
+  if (fitsCluster && driversAhead(state, { run, spec }) > 0) return "drivers";
+  if (!fitsCluster && run.job.run.framework) return "noAgent";
   if (!isUnblocked(now, spec)) return "ranksStopping";
   if (!fitsCluster) return "noAgent";
   return position === 1 ? "resources" : "behind";
@@ -93,7 +96,7 @@ function entryJson({ active: { run, spec }, position }: Entry, reason: QueuedRun
     position,
     priority: run.job.priority ?? 0,
     createdAt: timestampOf(run.createdAtMs),
-    tasks: spec.instances,
+    tasks: (run.job.parallelism ?? 1) - settledRanksOf(run).length,
     needs: instanceAmounts(spec),
     reason,
   };

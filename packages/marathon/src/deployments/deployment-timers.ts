@@ -29,7 +29,7 @@ export function updateDeadline(turn: Turn, before: Deployment, after: Deployment
 
 /**
  * Restarts the deadline of an overdue deployment if one of its instances was preempted during the last period, or is still waiting
- * after a preemption, or if it has been copying or saving a volume. The delay then says nothing about the new version.
+ * after a preemption, or if it has been downloading, or copying or saving a volume. The delay then says nothing about the new version.
  * @returns whether the deadline was restarted
  */
 export function extendDeadline(turn: Turn, deploymentId: string): boolean {
@@ -47,7 +47,10 @@ export function extendDeadline(turn: Turn, deploymentId: string): boolean {
     return finishedAtMs > sinceMs && (step !== "copying" || order !== undefined);
   });
   const isSaving = migrationBackups(turn.state, plan.version).some(({ finishedAtMs = Infinity }) => finishedAtMs > sinceMs);
-  const isDelayed = isPreempted || isCopying || isSaving;
+  const isDownloading = [...instances.launching()].some(
+    ({ appId, task }) => appId in plan.change.apps && (task?.progress?.atMs ?? 0) > sinceMs,
+  );
+  const isDelayed = isPreempted || isDownloading || isCopying || isSaving;
   if (isDelayed) watchDeadline(turn, plan);
   return isDelayed;
 }

@@ -256,6 +256,7 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
     causes.push({
       kind: "starting",
       instances: starting.length,
+      progress: starting.map(({ task }) => task?.progress).find((one) => one && nowMs - one.atMs < 60_000)?.text,
       sinceMs: earliest(starting.map(({ sinceMs }) => sinceMs)),
       leftMs: Math.max(0, earliest(starting.map((instance) => overdueAtMs(instance, state.config, nowMs))) - nowMs),
     });

@@ -55,6 +55,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
     jobId: id,
     runId: run.id,
     revocable: spec.revocable,
+    schedulerTaskId: run.job.run.framework ? state.instances.ofApp(spec.id).find(hasLiveTask)?.task?.id : undefined,
     headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
     causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...appCauses(state, job), ...skipped],
   };

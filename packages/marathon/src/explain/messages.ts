@@ -100,6 +100,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "notSteady":
       return `${count(cause.instances, "new instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
     case "starting":
+      if (cause.progress !== undefined) return `downloading ${cause.progress}`;
       return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. Marathon relaunches any instance that is still not running after another ${spanText(cause.leftMs)}`;
     case "unconfirmed":
       return unconfirmedText(cause, nowMs);
@@ -175,6 +176,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return revocableText(cause);
     case "ranksStopping":
       return `a task of the run has terminated early, so Marathon is killing the remaining ${count(cause.instances, "task")}. ${cause.restarts ? "The gang then restarts as a whole" : "The run then fails"}`;
+    case "waitsForDrivers":
+      return `waiting behind ${count(cause.drivers, "other framework run")}. Their drivers may use a quarter of the resources, so that their tasks have room`;
     case "runTooLarge":
       return runTooLargeText(cause);
     case "missed":
@@ -327,7 +330,10 @@ function revocableText({ wanted, total, free, largest }: CauseOf<"revocableCpus"
   return `the job may use revocable CPUs: a task needs ${wanted}, and the agents have ${free} of ${total} free, at most ${largest} on one agent${others}`;
 }
 
-function runTooLargeText({ needs, size, capacity, constraints }: CauseOf<"runTooLarge">): string {
+function runTooLargeText({ needs, size, capacity, constraints, teamLimit, gpuModels }: CauseOf<"runTooLarge">): string {
+  if (teamLimit)
+    return `the run needs ${size > 1 ? `${size} tasks with ` : ""}${amountsText(needs)}, but the team's limit is ${amountsText(teamLimit)}. Request less, or ask an administrator to raise the limit`;
+  if (gpuModels) return `no agent has GPUs of that model. The known models are: ${gpuModels.join(", ") || "none"}`;
   if (capacity === 0)
     return `a task needs ${amountsText(needs)}, and no agent that the constraints allow is that large. Request less, change the constraints, or add an agent`;
   const gang = `the gang needs ${size} tasks with ${amountsText(needs)} each`;

@@ -1,7 +1,8 @@
 import { checkRunSize } from "../jobs/run-size.ts";
 import { mayLaunch } from "../launch-queue/launchable-apps.ts";
+import { driversAhead, inQueueOrder } from "../launch-queue/run-order.ts";
 import { hasLiveTask } from "../model/instance.ts";
-import { type ActiveRun, inQueueOrder, isBrokenGang, isFailing, lastInterrupted } from "../model/job-run.ts";
+import { type ActiveRun, isBrokenGang, isFailing, lastInterrupted } from "../model/job-run.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, isOfferCause } from "./causes.ts";
@@ -38,6 +39,8 @@ export function runCauses(
   if (!causes.some(isWaiting)) return [...preempted, ...causes];
   const size = checkRunSize(state, run.job);
   if (typeof size === "object") return [...preempted, ...others, size];
+  const drivers = driversAhead(state, active);
+  if (drivers > 0) return [...preempted, ...others, { kind: "waitsForDrivers", drivers }];
   const fitting = state.queue.get(spec.id)?.stats.gangFit;
   const gang: CauseData[] = run.job.gang ? [{ kind: "gangWaiting", size: spec.instances, fitting }] : [];
   return [...preempted, ...gang, ...queuePosition(state, active, nowMs, mayView), ...causes];
@@ -48,7 +51,8 @@ function queuePosition(state: MarathonState, active: ActiveRun, nowMs: number, m
     const other = state.jobs.runs.get(entry.appId);
     return other?.spec.role === active.spec.role && mayLaunch({ state, nowMs }, entry, other.spec) ? other : [];
   });
-  const ahead = waiting.sort(inQueueOrder).slice(0, Math.max(0, waiting.indexOf(active)));
+  const ordered = inQueueOrder(state, waiting);
+  const ahead = ordered.slice(0, Math.max(0, ordered.indexOf(active)));
   if (ahead.length === 0) return [];
   const runs: { jobId: string; runId: string; priority: number }[] = [];
   for (const { run } of ahead) {

@@ -34,7 +34,7 @@ export function checkOverdue(turn: Turn): void {
 
 /** Returns the time at which a task is killed for not starting, or Infinity if it has started. */
 export function overdueAtMs(instance: Instance, config: MarathonConfig, nowMs: number): number {
-  return (instance.task?.stagedAtMs ?? nowMs) + launchLimitMs(instance, config);
+  return (instance.task?.progress?.atMs ?? instance.task?.stagedAtMs ?? nowMs) + launchLimitMs(instance, config);
 }
 
 function launchLimitMs({ condition }: Instance, config: MarathonConfig): number {

@@ -5,6 +5,7 @@ import type { ActiveRun } from "../model/job-run.ts";
 import { jobRecord } from "../runspec/job/job-record.ts";
 import type { StoredJob } from "../runspec/job/run-spec.ts";
 import type { JobMarks } from "../state/job-state.ts";
+import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 
@@ -40,6 +41,7 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.delete(active);
   turn.touchedApps.add(active.spec.id);
   turn.persist(storeKeys.jobRun(active.spec.id), undefined);
+  if (active.run.job.run.framework) wantRevive(turn, active.spec.role); // The next driver may start.
   removeLaunchRecords(turn, active.spec.id);
   clearTimer(turn, `run-start/${active.spec.id}`);
   if (active.run.job.timeLimitSeconds !== undefined) clearTimer(turn, `run-limit/${active.spec.id}`);

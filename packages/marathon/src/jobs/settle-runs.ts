@@ -17,6 +17,7 @@ import {
   maxStoredTasks,
   rankTasksToStore,
   recentTasks,
+  wantedTasksOf,
 } from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
 import { hasRanks } from "../runspec/job/run-spec.ts";
@@ -44,7 +45,7 @@ function settleRun(turn: Turn, before: ActiveRun): void {
   const active = applyTimeLimit(turn, recordEndedTasks(turn, before));
   const { run, spec } = active;
   const live = turn.state.instances.ofApp(spec.id).filter(hasLiveTask);
-  if (!run.ends && spec.instances === 0) return endRun(turn, active, true);
+  if (!run.ends && spec.instances === 0) return endRun(turn, active, !run.abandonedRanks);
   const isOver = run.ends !== undefined || isFailing(run, live, turn.nowMs);
   if (isOver && live.length === 0) return endRun(turn, active, false);
   const isBroken = isBrokenGang(run, live.length);
@@ -56,15 +57,21 @@ function settleRun(turn: Turn, before: ActiveRun): void {
   setStartDeadline(turn, next);
 }
 
-/** Ends a run whose oldest task has reached the time limit, or sets a timer for that moment. */
+/** Ends a run whose oldest task has reached the time limit, or sets a timer for that moment. An array loses only that rank. */
 function applyTimeLimit(turn: Turn, active: ActiveRun): ActiveRun {
   const { run, spec } = active;
   if (run.job.timeLimitSeconds === undefined || run.ends) return active;
   const live = turn.state.instances.ofApp(spec.id).filter(hasLiveTask);
-  const atMs = Math.min(...live.map(({ task }) => task?.startedAtMs ?? Infinity)) + run.job.timeLimitSeconds * 1000;
-  if (atMs <= turn.nowMs) return withChanges(active, { ends: "timeLimit" });
+  const overdue = live.filter(({ task }) => limitAtMs(run, task) <= turn.nowMs);
+  if (overdue.length > 0 && !run.job.array) return withChanges(active, { ends: "timeLimit" });
+  for (const { id } of overdue) requestKill(turn, id);
+  const atMs = Math.min(...live.map(({ task }) => limitAtMs(run, task)).filter((ms) => ms > turn.nowMs));
   if (atMs < Infinity) setTimer(turn, `run-limit/${spec.id}`, atMs, { kind: "steadyCheck", appId: spec.id });
   return active;
+}
+
+function limitAtMs({ job: { timeLimitSeconds = Infinity } }: JobRun, task: Pick<EndedTask, "startedAtMs"> | undefined): number {
+  return (task?.startedAtMs ?? Infinity) + timeLimitSeconds * 1000;
 }
 
 /** Returns the run with the tasks that have terminated since it was last settled, or the same object if there are none. */
@@ -83,6 +90,8 @@ function recordEndedTasks(turn: Turn, active: ActiveRun): ActiveRun {
   const next = tasks.reduce(withTask, active);
   // The other members of a gang may have crashed when they lost the preempted one.
   if (run.job.gang && lastInterrupted(next.run.tasks)?.isPreempted && tasks.some(isInterruption)) resetDelay(turn, spec.id);
+  // The backoff applies to the whole run, so one bad input would delay all others.
+  if (run.job.array && tasks.some(({ condition }) => condition !== "Finished")) resetDelay(turn, spec.id);
   return next;
 }
 
@@ -90,23 +99,46 @@ function isInterruption({ isPreempted, isAborted }: EndedTask): boolean {
   return isPreempted === true || isAborted === true;
 }
 
-function withTask(active: ActiveRun, task: EndedTask): ActiveRun {
+function withTask(active: ActiveRun, ended: EndedTask): ActiveRun {
   const { run } = active;
+  const isOverdue =
+    !!run.job.array && ended.condition === "Killed" && !ended.isPreempted && ended.endedAtMs >= limitAtMs(run, ended);
+  const task = isOverdue ? { ...ended, message: "The time limit was reached" } : ended;
   const { rank = 0, condition, isPreempted, isAborted } = task;
   const tasks = recentTasks([...run.tasks, task], hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks);
   const changes = { tasks, taskCount: run.taskCount + 1, failedRanks: failedRanksOf(run) };
   const others = changes.failedRanks.filter((other) => other !== rank);
   if (isAborted) return withChanges(active, changes);
   // Members of a gang often crash while a preempted member is still exiting. Those failures do not count.
-  if (isPreempted) return withChanges(active, { ...changes, failedRanks: run.job.gang ? [] : others });
-  if (condition !== "Finished") return withChanges(active, { ...changes, failedRanks: [...others, rank] });
-  return withChanges(active, { ...changes, failedRanks: others, finishedRanks: [...(run.finishedRanks ?? []), rank] });
+  if (isPreempted && run.job.gang) {
+    const wasCounted =
+      run.failures &&
+      run.tasks.some(
+        (one) => !isInterruption(one) && one.condition !== "Finished" && one.endedAtMs > (task.startedAtMs ?? Infinity),
+      );
+    return withChanges(active, {
+      ...changes,
+      failedRanks: [],
+      ...(wasCounted && { failures: { 0: Math.max(0, (run.failures?.[0] ?? 0) - 1) } }),
+    });
+  }
+  if (isPreempted) return withChanges(active, { ...changes, failedRanks: others });
+  if (condition === "Finished")
+    return withChanges(active, { ...changes, failedRanks: others, finishedRanks: [...(run.finishedRanks ?? []), rank] });
+  const { policy, maxRetries, activeDeadlineSeconds = Infinity } = run.job.run.restart;
+  const key = run.job.gang ? 0 : rank;
+  const count = (run.failures?.[key] ?? 0) + 1;
+  const counted = { ...changes, ...(maxRetries !== undefined && { failures: { ...run.failures, [key]: count } }) };
+  if (!run.job.array) return withChanges(active, { ...counted, failedRanks: [...others, rank] });
+  const isInTime = !isOverdue && task.endedAtMs < run.createdAtMs + activeDeadlineSeconds * 1000;
+  const isRetried = policy === "ON_FAILURE" && count <= (maxRetries ?? 0) && isInTime;
+  return withChanges(active, isRetried ? counted : { ...changes, abandonedRanks: [...(run.abandonedRanks ?? []), rank] });
 }
 
-/** Changes a run, and scales its app to the ranks that have not succeeded. */
+/** Changes a run, and scales its app to the ranks that need a task. */
 function withChanges({ run, spec }: ActiveRun, changes: Partial<JobRun>): ActiveRun {
   const next = { ...run, ...changes };
-  const instances = (run.job.parallelism ?? 1) - (next.finishedRanks?.length ?? 0);
+  const instances = wantedTasksOf(next);
   return { run: next, spec: instances === spec.instances ? spec : { ...spec, instances } };
 }
 

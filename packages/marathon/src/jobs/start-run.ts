@@ -16,7 +16,12 @@ export function volumeRoleOf(state: Turn["state"], job: Job): string | undefined
 }
 
 /** Starts a run. From now on it is managed like an app with one instance for each rank. */
-export function startRun(turn: Turn, stored: Job, due?: JobRun["due"], request?: Pick<JobRun, "owner" | "isOneOff">): ActiveRun {
+export function startRun(
+  turn: Turn,
+  stored: Job,
+  due?: JobRun["due"],
+  request?: Pick<JobRun, "owner" | "isOneOff" | "repeats" | "finishedRanks">,
+): ActiveRun {
   const job = withApp(turn.state, stored);
   if (job !== stored) saveJob(turn, job);
   const role = volumeRoleOf(turn.state, job) ?? enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);

@@ -46,6 +46,7 @@ export function frameworkInfo(state: MarathonState, roles: readonly string[]): F
     roles,
     labels: { labels: [imageAwareLabel] },
     wants_shutdown_notice: true,
+    wants_launch_progress: true,
     capabilities: [
       { type: "MULTI_ROLE" },
       { type: "PARTITION_AWARE" },

@@ -2,9 +2,13 @@
  * Launches gangs. A gang is matched against all queued offers together, and is launched only if all its tasks fit. Marathon never
  * keeps offers for a gang. It relies on the master to send the offers of several agents in one event.
  */
+import type { Resource } from "@mesolite/wire";
 import { agentOfOffer } from "../instances/provision.ts";
 import { type Match, matchOffer } from "../matching/match-offer.ts";
+import { unreserved } from "../matching/offer-pool.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
+import type { Gang } from "../matching/rank-info.ts";
+import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
@@ -63,14 +67,35 @@ function launchGang(turn: Turn, round: MatchRound, spec: App, matchEarlier: Matc
     if (plan.members.length > 0) state.revive.due.add(spec.role);
     return;
   }
-  const hosts = plan.members.map(({ use }) => use.offer.hostname);
+  const { gang, port } = arrange(turn, spec, plan);
   for (const [rank, instance] of scheduled.splice(0).entries()) {
     const member = plan.members[rank];
     if (!member) continue;
-    launch(turn, round, spec, member.use, { instance, pool: member.use.pool }, member.match, hosts);
+    const match = rank === 0 ? { ...member.match, resources: [...member.match.resources, ...port] } : member.match;
+    launch(turn, round, spec, member.use, { instance, pool: member.use.pool }, match, gang);
     recordUsed(stats, member.use.offer.agent_id.value, nowMs);
   }
   moveToEnd(turn, round, spec, [spec]);
+}
+
+/** The default of PyTorch. */
+const defaultPort = 29_500;
+
+/** The addresses on a network are not known yet, so the members get DNS names. Those are new in each attempt, because of caches. */
+function arrange({ state: { config, random } }: Turn, spec: App, { members }: Plan): { gang: Gang; port: readonly Resource[] } {
+  const hosts = members.map(({ use }) => use.offer.hostname);
+  if (joinedNetworks(config, spec).length > 0) {
+    const attempt = random.uuid().slice(-12);
+    const taskNames = hosts.map((_, rank) => `rank${rank}-${attempt}`);
+    const framework = config.frameworkName.toLowerCase().replace(/[._]/g, "-");
+    const addresses = taskNames.map((name) => `${name}.${framework}.containerip.dcos.thisdcos.directory`);
+    return { gang: { hosts, addresses, taskNames, port: defaultPort }, port: [] };
+  }
+  const [pool, roles] = [members[0]?.use.pool, new Set([unreserved, spec.role])];
+  const free = pool?.portRanges(roles).at(-1)?.end;
+  const addresses = members.map(({ use: { offer } }) => offer.url?.address.ip ?? offer.hostname);
+  const port = pool && free !== undefined ? pool.takePorts([free], roles) : [];
+  return { gang: { hosts, addresses, taskNames: undefined, port: free ?? defaultPort }, port };
 }
 
 /** The number of plans after which a gang waits for the next offers, if earlier work keeps taking the offers that it plans for. */

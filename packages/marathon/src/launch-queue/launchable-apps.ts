@@ -1,5 +1,5 @@
 import { hasLiveTask, isScheduled } from "../model/instance.ts";
-import { type ActiveRun, inQueueOrder, isFailing, retryDeadlineMs } from "../model/job-run.ts";
+import { type ActiveRun, isFailing, retryDeadlineMs } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { needsContent } from "../runspec/stored-images.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -12,6 +12,7 @@ import { operationBlockingAll } from "../state/volume-operation-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
 import { startingUsers } from "../volumes/released-offer.ts";
+import { driversAhead, inQueueOrder } from "./run-order.ts";
 
 /**
  * Returns the apps and job runs that may launch now, in queue order: first apps and pods, then job runs. Apps with `onEveryAgent`
@@ -30,7 +31,7 @@ export function queuedApps(turn: Turn): string[] {
     const entry = queue.get(active.spec.id);
     if (entry && mayLaunch(turn, entry, active.spec)) runs.push(active);
   }
-  return runs.length === 0 ? apps : apps.concat(runs.sort(inQueueOrder).map(({ spec }) => spec.id));
+  return runs.length === 0 ? apps : apps.concat(inQueueOrder(turn.state, runs).map(({ spec }) => spec.id));
 }
 
 /**
@@ -66,6 +67,7 @@ export function isUnblocked({ state, nowMs }: ReadContext, spec: App): boolean {
   if (run && nowMs >= retryDeadlineMs(run) && isFailing(run, state.instances.ofApp(spec.id).filter(hasLiveTask), nowMs))
     return false;
   if (run?.job.gang && state.instances.tallyOf(spec.id).scheduled < (run.job.parallelism ?? 1)) return false;
+  if (run && driversAhead(state, { run, spec }) > 0) return false;
   if (needsContent(spec, state.config.restoringContent)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !unavailableSecrets(state, spec);
 }

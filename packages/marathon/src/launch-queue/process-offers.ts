@@ -301,7 +301,7 @@ function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
 function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): void {
   const { state, nowMs } = turn;
   const { offer } = use;
-  if (isForOtherRole(round, app, use)) return void (round.attempts += attemptsPerSkip);
+  if (isForOtherRole(turn, round, app, use)) return void (round.attempts += attemptsPerSkip);
   const run = state.jobs.runs.get(app.id)?.run;
   // `launchGangs` has already matched a gang against all offers.
   if (run?.job.gang) return void (round.attempts += attemptsPerSkip);

@@ -13,15 +13,21 @@ import type { MatchRound, OfferUse } from "./use-offer.ts";
 
 /** Up to this number of waiting apps, each offer is matched in full, so that the statistics always have its first mismatch. */
 const maxShortQueue = 100;
+/** After a REVIVE, each agent is offered again, so fewer apps are a long queue in a large cluster. */
+const maxMatchesPerRevive = 3_000;
+
+function isLong({ agents }: Turn["state"], { candidates: { length } }: MatchRound): boolean {
+  return length > maxShortQueue || (length > 1 && length * agents.byId.size > maxMatchesPerRevive);
+}
 
 /** Whether a long queue skips the app, because the offer is for another role. Each role's backlog would otherwise slow all others. */
-export function isForOtherRole(round: MatchRound, app: App, { offer }: OfferUse): boolean {
-  return round.candidates.length > maxShortQueue && (offer.allocation_info?.role ?? app.role) !== app.role;
+export function isForOtherRole({ state }: Turn, round: MatchRound, app: App, { offer }: OfferUse): boolean {
+  return isLong(state, round) && (offer.allocation_info?.role ?? app.role) !== app.role;
 }
 
 /** Returns whether the offer has been counted as unused, and need not be matched against the app. */
 export function skipIfTooSmall({ state, nowMs }: Turn, round: MatchRound, app: App, use: OfferUse): boolean {
-  const reason = round.candidates.length > maxShortQueue ? shortageOf(app, use) : undefined;
+  const reason = isLong(state, round) ? shortageOf(app, use) : undefined;
   const entry = reason && state.queue.get(app.id);
   if (!reason || !entry || !hasRecentExamples(entry.stats, use.offer, nowMs)) return false;
   // An update that is on hold also launches the stable definition, which may be smaller. `specs` of an unsettled app may be stale.

@@ -1,4 +1,4 @@
-import { gangLabel, jobPriorityLabel, must } from "@mesolite/base";
+import { must } from "@mesolite/base";
 import type { Offer, Offer_Operation, TaskInfo } from "@mesolite/wire";
 import { numbered } from "../instances/instance-numbers.ts";
 import { provision } from "../instances/provision.ts";
@@ -7,7 +7,7 @@ import { exchangeVolumes } from "../instances/volume-records.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
-import { rankLabel, rankVariables, withLabels } from "../matching/rank-info.ts";
+import { type Gang, withLabels } from "../matching/rank-info.ts";
 import { joiningOwner } from "../matching/sidecar-placement.ts";
 import { launchGroup, mapGroupTasks } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
@@ -32,6 +32,7 @@ import { releasedOffer } from "../volumes/released-offer.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/reserved-launch.ts";
 import { launchableCount } from "./launch-limit.ts";
+import { runTask } from "./run-task.ts";
 
 /** The state that is shared while one batch of offers is matched. */
 export interface MatchRound {
@@ -104,7 +105,6 @@ export function canLaunchMore({ state }: Turn, use: OfferUse): boolean {
   return launchCount(use) < maxInstancesPerOffer(state) && launchTokensLeft(state, use.offer.allocation_info?.role) > 0;
 }
 
-/** @param hosts for a member of a gang, the host of each rank */
 export function launch(
   turn: Turn,
   round: MatchRound,
@@ -112,7 +112,7 @@ export function launch(
   use: OfferUse,
   start: LaunchCandidate,
   match: Match,
-  hosts?: readonly string[],
+  gang?: Gang,
 ): Instance {
   const { state } = turn;
   const { offer, operations, tasks, groups } = use;
@@ -124,17 +124,14 @@ export function launch(
   const fitted = withNamedVolumes(turn, app, use, reserved?.match ?? match);
   const { config, random } = state;
   const pod = podOf(app);
-  const job = state.jobs.runs.get(app.id)?.run.job;
-  const marks = job
-    ? { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) }
-    : restrictedPortLabels(state, app, instance.task.hostPorts);
+  const run = state.jobs.runs.get(app.id)?.run;
+  const marks = run ? undefined : restrictedPortLabels(state, app, instance.task.hostPorts);
   const withSecrets = (task: TaskInfo): TaskInfo => withPendingReferences(withRegistryLogin(state, app.id, task), instance.task);
   const taskOf = (spec: App): TaskInfo =>
     withSecrets(taskInfo(spec, instance.task.id, offer, fitted, config, random, enforceRole));
-  if (job && instance.number !== undefined) {
-    const rank = { rank: instance.number, size: job.parallelism ?? 1, hosts };
-    const ranked = { ...app, env: { ...rankVariables(rank), ...app.env } };
-    tasks.push(withLabels(taskOf(ranked), { ...marks, ...rankLabel(rank) }));
+  if (run) {
+    tasks.push(runTask(state, { run, spec: app }, instance, gang, taskOf));
+    state.jobs.runs.servedAtMs.set(run.owner, turn.nowMs);
   } else if (pod) {
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
     groups.push(mapGroupTasks(group, (task) => withLabels(withSecrets(task), marks)));

@@ -74,6 +74,8 @@ export interface Task {
    * extent of the throttling.
    */
   readonly heldBack?: string;
+  /** The last report of a download, until the task has started. */
+  readonly progress?: { readonly text: string; readonly atMs: number } | undefined;
   /** The directory in which, according to the agent, data accumulates outside the task's volumes. */
   readonly layerData?: string | undefined;
   readonly unreachableSinceMs?: number;

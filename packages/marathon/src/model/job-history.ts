@@ -13,8 +13,10 @@ export interface JobHistory {
   readonly failed: readonly FinishedRun[];
 }
 
-export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" | "ends" | "taskCount"> {
+export interface FinishedRun extends Pick<JobRun, "id" | "createdAtMs" | "due" | "ends" | "taskCount" | "repeats"> {
   readonly finishedAtMs: number;
+  /** For an array, the ranks that have not succeeded. */
+  readonly unfinishedRanks?: readonly number[];
   /** The last few tasks, oldest first. */
   readonly tasks: readonly EndedTask[];
 }
@@ -32,9 +34,15 @@ export function newHistory(jobId: string): JobHistory {
 export function withFinished(history: JobHistory, run: JobRun, isSuccess: boolean, nowMs: number): JobHistory {
   const { id, createdAtMs, due, ends, taskCount } = run;
   const tasks = recentTasks(run.tasks, hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks / 2);
-  const finished: FinishedRun = { id, createdAtMs, due, ends, tasks, taskCount, finishedAtMs: nowMs };
+  const arrayResult = run.job.array && { repeats: run.repeats, unfinishedRanks: otherRanks(run.job, run.finishedRanks) };
+  const finished: FinishedRun = { id, createdAtMs, due, ends, tasks, taskCount, finishedAtMs: nowMs, ...arrayResult };
   const add = (runs: readonly FinishedRun[]): FinishedRun[] => [finished, ...runs].slice(0, maxStoredRuns);
   return isSuccess
     ? { ...history, successCount: history.successCount + 1, lastSuccessAtMs: nowMs, successful: add(history.successful) }
     : { ...history, failureCount: history.failureCount + 1, lastFailureAtMs: nowMs, failed: add(history.failed) };
+}
+
+export function otherRanks({ parallelism = 1 }: JobRun["job"], ranks: readonly number[] | undefined): readonly number[] {
+  const excluded = new Set(ranks);
+  return Array.from({ length: parallelism }, (_, rank) => rank).filter((rank) => !excluded.has(rank));
 }

@@ -28,6 +28,12 @@ export interface JobRun {
   readonly finishedRanks?: readonly number[];
   /** See {@link failedRanksOf}. Absent until a task has terminated, and in records from older releases. */
   readonly failedRanks?: readonly number[];
+  /** The number of failures by rank, if the job limits its retries. Those of a gang count for rank 0. */
+  readonly failures?: Readonly<Record<number, number>>;
+  /** The ranks of an array that have failed for good. */
+  readonly abandonedRanks?: readonly number[];
+  /** The first run of the array whose unfinished ranks this one repeats. They keep their outputs together. */
+  readonly repeats?: string;
 }
 
 export interface EndedTask {
@@ -51,10 +57,22 @@ export function failedRanksOf({ failedRanks, taskCount }: JobRun): readonly numb
   return failedRanks ?? (taskCount > 0 ? [0] : []);
 }
 
+/** Returns the ranks that get no further task. */
+export function settledRanksOf({ finishedRanks = [], abandonedRanks = [] }: JobRun): readonly number[] {
+  return finishedRanks.concat(abandonedRanks);
+}
+
+/** Returns the number of ranks that should have a task now. */
+export function wantedTasksOf(run: JobRun): number {
+  const { parallelism = 1, array } = run.job;
+  return Math.min(parallelism - settledRanksOf(run).length, array?.maxConcurrent ?? Infinity);
+}
+
 /** Returns the time after which a run no longer retries failed tasks. A run without a failed rank has no such deadline. */
 export function retryDeadlineMs(run: JobRun): number {
-  const { policy, activeDeadlineSeconds = Infinity } = run.job.run.restart;
+  const { policy, activeDeadlineSeconds = Infinity, maxRetries = Infinity } = run.job.run.restart;
   if (failedRanksOf(run).length === 0) return Infinity;
+  if (Object.values(run.failures ?? {}).some((count) => count > maxRetries)) return -Infinity;
   return policy === "ON_FAILURE" ? run.createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
 }
 
@@ -99,8 +117,8 @@ const maxStoredRankTasks = 16;
 /** A one-off run keeps every rank of the largest gang, so that its client finds the output of short tasks too. */
 const maxStoredOneOffTasks = 128;
 
-export function rankTasksToStore({ isOneOff, job: { parallelism = 1 } }: JobRun): number {
-  return Math.max(maxStoredRankTasks, isOneOff ? Math.min(parallelism, maxStoredOneOffTasks) : 0);
+export function rankTasksToStore({ isOneOff, job: { parallelism = 1, array } }: JobRun): number {
+  return Math.max(maxStoredRankTasks, isOneOff && !array ? Math.min(parallelism, maxStoredOneOffTasks) : 0);
 }
 
 /**
@@ -115,17 +133,14 @@ export interface ActiveRun {
   readonly spec: App;
 }
 
-/** Sorts runs into the order in which they are launched. */
-export function inQueueOrder({ run: a }: ActiveRun, { run: b }: ActiveRun): number {
-  return (b.job.priority ?? 0) - (a.job.priority ?? 0) || a.createdAtMs - b.createdAtMs;
-}
-
 /** Active runs, indexed by spec ID and by job ID. */
 export class RunIndex {
   readonly #bySpec = new Map<string, ActiveRun>();
   readonly #byJob = new Map<string, Set<string>>();
   readonly #countByRole = new Map<string, number>();
   #revocableCount = 0;
+  /** When a task was last launched for each owner. */
+  readonly servedAtMs = new Map<string | undefined, number>();
 
   /** Whether any run may use revocable resources. */
   get hasRevocable(): boolean {

@@ -1,6 +1,8 @@
 /** Authorizes access to artifacts. A path that an app policy covers belongs to that policy's team, like an app with that ID. */
-import type { FetchOwner } from "@mesolite/base";
+import { outputsPath } from "@mesolite/api";
+import { type FetchOwner, parseRunPrincipal } from "@mesolite/base";
 import { appPolicyOf, coversApp, decide, policyOfRole } from "@mesolite/http-api";
+import { hasLiveTask } from "../model/instance.ts";
 import { instanceIdOfTask } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -9,7 +11,7 @@ import { aclIdOf, type Caller, forbidden, inOwnGroup } from "./permissions.ts";
 export type ArtifactAction = "list" | "read" | "write";
 
 interface AclState {
-  readonly config: Pick<MarathonState["config"], "acls">;
+  readonly config: Pick<MarathonState["config"], "acls" | "principal">;
   readonly frameworkId: string | undefined;
   readonly instances: { get(instanceId: string): { readonly appId: string } | undefined };
 }
@@ -43,6 +45,9 @@ export function forbiddenArtifactFetch(state: AclState, agent: Caller, owner: Fe
   const denial = { kind: "forbidden", message: "A task can fetch only the artifacts of its own team" } as const;
   if (owner.frameworkId !== state.frameworkId) {
     const policies = owner.roles.flatMap((role) => policyOfRole(acls, role)?.policy ?? []);
+    const parent = parseRunPrincipal(owner.principal)?.parent;
+    // The framework of a run outside the teams has the access of that run.
+    if (policies.length === 0 && parent !== undefined && parent === state.config.principal) return undefined;
     if (policies.length === 0) return forbiddenArtifact(state, owner, "read", path);
     return policies.some(({ apps }) => coversApp(apps, path)) ? undefined : denial;
   }
@@ -55,4 +60,11 @@ export function forbiddenArtifactFetch(state: AclState, agent: Caller, owner: Fe
   if (!policy || (policy.unrestricted && policy.role === undefined)) return undefined;
   const team = policy.role === undefined ? undefined : policyOfRole(acls, policy.role)?.policy;
   return coversApp([...policy.apps, ...(team?.apps ?? [])], path) ? undefined : denial;
+}
+
+/** Whether the path is where a task that is running now stores its outputs. An agent may write nothing else. */
+export function isOutputOf({ frameworkId, instances, jobs }: MarathonState, owner: FetchOwner, path: string): boolean {
+  const instance = owner.frameworkId === frameworkId ? instances.get(instanceIdOfTask(owner.executorId) ?? "") : undefined;
+  const run = instance?.task?.id === owner.executorId && hasLiveTask(instance) ? jobs.runs.get(instance.appId)?.run : undefined;
+  return !!run?.job.run.outputs && path === outputsPath(run.job.id, run.repeats ?? run.id, instance?.number ?? 0);
 }

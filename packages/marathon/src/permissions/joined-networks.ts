@@ -3,7 +3,7 @@ import { appPolicyOf, type FoundPolicy, grantText, isNetworkOf, limitedGroups, l
 import type { MarathonConfig } from "../config.ts";
 import { groupOf, hasClusterLabels, type NamedNetwork, namedNetworksOf, usesImage } from "../runspec/app/app-networks.ts";
 import type { App } from "../runspec/app/app.ts";
-import { segmentsOf } from "../runspec/path-id.ts";
+import { isWithin, segmentsOf } from "../runspec/path-id.ts";
 import { aclIdOf } from "./permissions.ts";
 
 export interface JoinedNetwork extends NamedNetwork {
@@ -64,6 +64,11 @@ export function withdrawnNetworks(config: MarathonConfig, app: App): readonly { 
 /** The deployer of `/data/etl` may also use that ID for an app or a job, which is then in the group `/data`. */
 export function hasOwnDeployer({ acls }: MarathonConfig, id: string): boolean {
   return acls !== undefined && limitedGroups(acls).includes(id);
+}
+
+/** Whether the deployer of a subgroup can change the definition with this ID. */
+export function isInLimitedGroup({ acls }: MarathonConfig, id: string): boolean {
+  return acls !== undefined && limitedGroups(acls).some((group) => group.includes("/", 1) && isWithin(id, group));
 }
 
 function restrictionOf({ acls }: MarathonConfig, { id }: App): FoundPolicy | undefined {

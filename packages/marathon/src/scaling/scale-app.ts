@@ -5,6 +5,7 @@ import { decommission, putInstance, retire } from "../instances/update-instance.
 import { adoptRetained } from "../instances/volume-records.ts";
 import { spreadsByDefault } from "../matching/even-choice.ts";
 import { counts, hasLiveTask, type Instance, isStopping, isSuspended, isUnreachable } from "../model/instance.ts";
+import { settledRanksOf } from "../model/job-run.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -138,7 +139,7 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   for (const instance of dormant) resume(turn, app, instance);
   const run = turn.state.jobs.runs.get(app.id)?.run;
   const isNumbered = hasInstanceNumbers(app) || (run && hasRanks(run.job));
-  const numbers = isNumbered ? freeNumbers(turn.state.instances.ofApp(app.id), run?.finishedRanks) : undefined;
+  const numbers = isNumbered ? freeNumbers(turn.state.instances.ofApp(app.id), run && settledRanksOf(run)) : undefined;
   for (let i = dormant.length; i < now; i++) {
     const instance = newInstance(turn, app);
     putInstance(turn, numbers ? { ...instance, number: numbers.next().value } : instance);

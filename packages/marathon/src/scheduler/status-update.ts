@@ -251,6 +251,7 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
     checkStatus: status.check_status ?? task.checkStatus,
     ...addressesAfter(task, status),
     ...layerDataIn(status),
+    ...progressAfter(task, status, nowMs),
   };
   const healthy = status.healthy ?? instance.healthy;
   if (condition === instance.condition && hasFields(task, fields)) {
@@ -269,6 +270,16 @@ function hasFields(task: Task, fields: Partial<Task>): boolean {
 /** A Mesolite agent resends TASK_RUNNING with REASON_CONTAINER_LIMITATION when a limit throttles the task without killing it. */
 function throttlingMessage({ state, reason, message }: TaskStatus): string | undefined {
   return state === "TASK_RUNNING" && reason === "REASON_CONTAINER_LIMITATION" ? message : undefined;
+}
+
+function progressAfter(
+  task: Task,
+  { state, launch_progress: text, uuid }: TaskStatus,
+  nowMs: number,
+): Pick<Task, "progress"> | undefined {
+  if (state !== "TASK_STARTING") return task.progress && { progress: undefined };
+  // A reconciliation only repeats the last report.
+  return text && uuid?.length ? { progress: { text: oneLine(text, 200), atMs: nowMs } } : undefined;
 }
 
 const maxDirectoryLength = 200;

@@ -1,6 +1,6 @@
 import type { MarathonConfig } from "../config.ts";
 import { type JobHistory, newHistory } from "../model/job-history.ts";
-import { type JobRun, RunIndex } from "../model/job-run.ts";
+import { type JobRun, RunIndex, wantedTasksOf } from "../model/job-run.ts";
 import type { App } from "../runspec/app/app.ts";
 import { jobOfRecord } from "../runspec/job/job-record.ts";
 import { runSpecId, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
@@ -102,10 +102,8 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   return state;
 }
 
-export function specOfRun(
-  { id, job, createdAtMs, role, projectNetworks, finishedRanks = [] }: JobRun,
-  config: MarathonConfig,
-): App {
+export function specOfRun(run: JobRun, config: MarathonConfig): App {
+  const { id, job, createdAtMs, role, projectNetworks } = run;
   // Use the role that was chosen when the run began. The default for `acceptedResourceRoles` must also be based on that role,
   // even if the job's group enforces a different role now.
   const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
@@ -114,7 +112,7 @@ export function specOfRun(
   const spec = runSpecOf(joined, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
   return {
     ...(job.base ? inRole(spec, role ?? spec.role) : spec),
-    instances: spec.instances - finishedRanks.length,
+    instances: wantedTasksOf(run),
     ...(projectNetworks && { isInProject: true }),
     ...(joined !== job && { hasProjectNetworks: true }),
   };

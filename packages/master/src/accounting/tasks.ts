@@ -3,7 +3,7 @@ import { publishTaskAdded } from "../outbox/operator-events.ts";
 import { newFrameworkTasks, type FrameworkTasks } from "../state/framework-tasks.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
-import type { Turn } from "../turn.ts";
+import { setTimer, type Turn } from "../turn.ts";
 import { startMetering, stopMetering } from "../usage/meters.ts";
 import { noteEmptied, release, use } from "./agents.ts";
 import { joinGang, leaveGang } from "./gangs.ts";
@@ -27,8 +27,9 @@ export function tasksOnAgent(state: MasterState, agentId: string, ofFramework?: 
   const result: TaskRecord[] = [];
   for (const [frameworkId, ids] of state.tasksByAgent.get(agentId) ?? []) {
     if (ofFramework !== undefined && frameworkId !== ofFramework) continue;
+    const active = state.tasks.get(frameworkId)?.active;
     for (const id of ids) {
-      const task = findTask(state, frameworkId, id);
+      const task = active?.get(id);
       if (task) result.push(task);
     }
   }
@@ -83,6 +84,7 @@ export function replaceTask(turn: Turn, before: TaskRecord, after: TaskRecord): 
 function releaseTask(turn: Turn, task: TaskRecord): void {
   stopMetering(turn, task);
   leaveGang(turn.state, task);
+  if (turn.state.schedulerTasks?.has(task.id)) setTimer(turn, 0, { kind: "schedulerTaskEnded", taskId: task.id });
   release(turn, task.frameworkId, task.agentId, task.resources);
 }
 

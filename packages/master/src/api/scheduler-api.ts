@@ -6,9 +6,11 @@ import {
   header,
   type HttpReply,
   methodNotAllowed,
+  textReply,
 } from "@mesolite/http-api";
 import { scheduler } from "@mesolite/wire";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
+import { hasRunEnded, runEndedText } from "../state/run-task.ts";
 import type { ApiResult } from "../views/api-result.ts";
 import type { ApiContext } from "../views/context.ts";
 import { batchedCalls } from "./batched-calls.ts";
@@ -30,6 +32,11 @@ export function schedulerApi(request: ApiRequest, context: ApiContext): ApiResul
   const call = decoded.value;
   const problem = schedulerCallProblem(call) ?? principalProblem(call, request.principal);
   if (problem !== undefined) return badRequest(`Failed to validate scheduler::Call: ${problem}`);
+  // A new leader learns about the task when its agent has returned.
+  if (call.type === "SUBSCRIBE" && hasRunEnded(context.state, request.principal))
+    return context.state.recoveredAgents.size > 0
+      ? textReply(503, "Agents are still reregistering")
+      : textReply(403, runEndedText);
   if (call.type === "SUBSCRIBE" && call.subscribe !== undefined) return subscribe(call, call.subscribe, request);
   return schedulerEvent(call, request);
 }

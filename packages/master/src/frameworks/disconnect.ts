@@ -1,9 +1,11 @@
+import { parseRunPrincipal } from "@mesolite/base";
 import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters, rescindOffers } from "../offers/recover-offers.ts";
 import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { extensionReviewIntervalMs, isExtended } from "../state/failover-progress.ts";
 import { failoverTimeoutMs } from "../state/framework-info.ts";
 import { noConnection } from "../state/framework.ts";
+import { hasRunEnded } from "../state/run-task.ts";
 import { count, log, logPeer, setTimer, type Turn } from "../turn.ts";
 import { forgetConnection } from "./connection.ts";
 import { removeFramework } from "./remove.ts";
@@ -68,6 +70,15 @@ export function failoverTimedOut(turn: Turn, frameworkId: string): void {
   if (framework?.phase === "disconnected" || framework?.phase === "recovered") {
     removeFramework(turn, framework, "its failover timeout expired");
   }
+}
+
+/** Removes the frameworks that a task has registered, and with them their tasks. */
+export function schedulerTaskEnded(turn: Turn, taskId: string): void {
+  const { state } = turn;
+  const own = [...state.frameworks.values()].filter(({ info }) => parseRunPrincipal(info.principal)?.taskId === taskId);
+  const ended = own.filter(({ info }) => hasRunEnded(state, info.principal));
+  for (const framework of ended) removeFramework(turn, framework, `the task ${taskId}, which registered it, has ended`);
+  if (ended.length === own.length) state.schedulerTasks?.delete(taskId);
 }
 
 /**

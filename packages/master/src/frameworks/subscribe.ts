@@ -9,6 +9,7 @@ import { assignTeam, foreignIdProblem, frameworkIdSuffix } from "../permissions/
 import { isAdoptedBy } from "../state/adoption.ts";
 import { describeFramework } from "../state/framework-info.ts";
 import { addressOf, driverPid, type FrameworkRecord, newFrameworkMetrics, type OpenConnection } from "../state/framework.ts";
+import { hasRunEnded, runEndedText } from "../state/run-task.ts";
 import { clearTimer, count, log, logPeer, type Turn } from "../turn.ts";
 import { broadcastFrameworkUpdate } from "./agent-messages.ts";
 import { closeConnection, openConnection, startHeartbeat } from "./connection.ts";
@@ -54,6 +55,7 @@ function subscriptionProblem(
   const { request, connection } = subscription;
   if (id !== undefined && completedFrameworks.has(id)) return "Framework has been removed";
   const { principal } = request.framework_info;
+  if (hasRunEnded(turn.state, principal)) return runEndedText;
   const permissions = frameworkPermissions(request.framework_info);
   const isAdopted = isAdoptedBy(turn.state.adoption, id, principal);
   const problem =

@@ -1,4 +1,5 @@
 import type { FrameworkSpec } from "@mesolite/allocator";
+import { parseRunPrincipal } from "@mesolite/base";
 import { teamOf } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
 import type { FrameworkInfo, OfferFilters } from "@mesolite/wire";
@@ -15,6 +16,8 @@ export function putFramework(turn: Turn, framework: FrameworkRecord): void {
   const before = state.frameworks.get(framework.id);
   const active = framework.phase === "active";
   state.frameworks.set(framework.id, framework);
+  const run = parseRunPrincipal(framework.info.principal);
+  if (run) (state.schedulerTasks ??= new Set()).add(run.taskId);
   if (before) publishFrameworkUpdated(turn, framework);
   else publishFrameworkAdded(turn, framework);
   if (!before) return allocator.addFramework(framework.id, specOf(turn, framework), active, nowMs);

@@ -2,7 +2,7 @@
  * Assigns frameworks to teams. A framework belongs to a team if its principal may not register in the role `*`, and a policy
  * names its role. The team is recorded in a label, from which agents and later masters read it.
  */
-import { err, ok, type Result, teamLabel } from "@mesolite/base";
+import { err, ok, parseRunPrincipal, type Result, teamLabel } from "@mesolite/base";
 import { type Acls, allowsUser, type AppPolicy, isWithinPath, policyOfRole, teamOf, Viewer } from "@mesolite/http-api";
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { capabilitiesOf, rolesOf } from "../state/framework-info.ts";
@@ -77,6 +77,9 @@ export function teamUser(policy: AppPolicy, wanted: string): string {
  */
 export function frameworkIdSuffix(info: FrameworkInfo): string {
   if (teamOf(info) === undefined) return "";
+  // The ID names a directory, for which the whole principal of a task is too long. Marathon's task IDs end with a UUID and a number.
+  const run = parseRunPrincipal(info.principal);
+  if (run) return `.run.${run.taskId.replace(/[^A-Za-z0-9]/g, "").slice(-16)}`;
   return `.${(info.principal ?? "").replace(/[^A-Za-z0-9-]/g, (character) => `_${character.charCodeAt(0).toString(16)}_`)}`;
 }
 

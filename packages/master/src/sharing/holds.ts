@@ -142,10 +142,18 @@ function awaitsPorts(turn: Turn, hold: HoldRecord): boolean {
   return [...hold.tasks.keys()].some((agentId) => offersOnAgent(turn, agentId).some(hasPorts));
 }
 
+/** The requester may be launching the requested tasks on its own offer, over a slow link. */
+const ownOfferMs = 20_000;
+
+function isKeptFrom({ request }: HoldRecord, offer: OfferRecord, nowMs: number): boolean {
+  const isOwn = offer.frameworkId === request.frameworkId && offer.role === request.role;
+  return isOwn ? nowMs - offer.madeAtMs >= ownOfferMs : isOverdue(offer, nowMs);
+}
+
 function rescindOverdue(turn: Turn, hold: HoldRecord, isWanted: (offer: OfferRecord) => boolean): void {
   for (const agentId of hold.tasks.keys())
     for (const offer of offersOnAgent(turn, agentId))
-      if (isOutstanding(turn.state, offer) && isOverdue(offer, turn.nowMs) && isWanted(offer)) rescindOffer(turn, offer);
+      if (isOutstanding(turn.state, offer) && isKeptFrom(hold, offer, turn.nowMs) && isWanted(offer)) rescindOffer(turn, offer);
 }
 
 function offerHold(turn: Turn, hold: HoldRecord): void {
@@ -208,7 +216,7 @@ export function rescindOverdueOffers(turn: Turn, hold: HoldRecord): void {
   const limited = hasCollected(turn, hold) ? namesAtLimit(turn, hold) : [];
   if (limited.length === 0) return;
   for (const offer of turn.state.offers.values()) {
-    if (!isOverdue(offer, turn.nowMs) || !isSameTeam(offer.role, hold.request.role) || !isOutstanding(turn.state, offer))
+    if (!isKeptFrom(hold, offer, turn.nowMs) || !isSameTeam(offer.role, hold.request.role) || !isOutstanding(turn.state, offer))
       continue;
     if (offer.resources.some(({ name }) => limited.includes(name))) rescindOffer(turn, offer);
   }

@@ -1,3 +1,4 @@
+import { parseRunPrincipal } from "@mesolite/base";
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import type { FrameworkRecord } from "./framework.ts";
 
@@ -39,7 +40,11 @@ export function describeFramework(
  */
 export const maxFailoverTimeoutSeconds = 2 ** 63 / 1e9;
 
+/** The framework of a task ends with that task. This timeout only removes one whose scheduler has exited without a teardown. */
+const runFailoverTimeoutMs = 300_000;
+
 /** Returns how long a disconnected framework keeps its tasks, in milliseconds. Defaults to 0. */
 export function failoverTimeoutMs(info: FrameworkInfo): number {
+  if (parseRunPrincipal(info.principal)) return runFailoverTimeoutMs;
   return (info.failover_timeout ?? 0) * 1_000;
 }

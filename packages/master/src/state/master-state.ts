@@ -77,6 +77,8 @@ export interface MasterState {
   readonly frameworksByStream: Map<string, string>;
   /** Scheduler driver pid -> framework ID. */
   readonly frameworksByPid: Map<string, string>;
+  /** The IDs of the tasks that have registered a framework. Absent until there is one. */
+  schedulerTasks?: Set<string>;
 
   /** By framework ID, including completed frameworks. */
   readonly tasks: Map<string, FrameworkTasks>;

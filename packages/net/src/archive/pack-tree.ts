@@ -11,7 +11,12 @@ export type OnSkip = (message: string, isError: boolean) => void;
  * @param name the name of `top` in the archive
  * @throws if `top` cannot be read. Other entries that cannot be read are skipped.
  */
-export function packTree(top: FileNode, name: string, onSkip: OnSkip): Generator<TarEntry> {
+export function packTree(
+  top: FileNode,
+  name: string,
+  onSkip: OnSkip,
+  isExcluded?: (path: string, isDirectory: boolean) => boolean,
+): Generator<TarEntry> {
   const buffer = Buffer.alloc(256 * 1024);
   const skip = (path: string, why: string, isError = true): void => onSkip(`${bytesOf(path).toString()}: ${why}`, isError);
 
@@ -51,7 +56,7 @@ export function packTree(top: FileNode, name: string, onSkip: OnSkip): Generator
     let node: FileNode | undefined;
     try {
       node = existingChild(parent, own);
-      if (!node) return;
+      if (!node || isExcluded?.(path, node.stats.isDirectory())) return;
       if (node.stats.isSymbolicLink())
         yield { ...entryOf(node, "symlink", path), target: linuxPath(readlinkSync(bytesOf(`${parent.path}/${own}`), "latin1")) };
       else if (isSpecial(node)) skip(path, specialText, false);

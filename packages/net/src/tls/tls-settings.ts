@@ -110,6 +110,7 @@ export function tlsSettings(env: Environment): Result<TlsSettings> {
     keyFile,
     caFile: file("CA_FILE") ?? named("MESOLITE_CA_FILE", env["MESOLITE_CA_FILE"]),
     caDir: file("CA_DIR"),
+    ...(env["MESOLITE_CA"] && { extraCaPem: env["MESOLITE_CA"] }),
     // As in Mesos, requiring client certificates implies verifying servers, even if VERIFY_SERVER_CERT is false.
     verifiesServers: verifiesServers || requiresCertificates || flag("REQUIRE_CERT", false),
     requiresCertificates,

@@ -31,6 +31,8 @@ const anonymous: Entry = {};
 
 /** Authenticates requests to the realms of a daemon. */
 export class HttpAuthenticator {
+  /** Decides requests with a credential of the daemon's own kind, even if their realm is open. Returns undefined for all others. */
+  ownLogin: ((authorization: string | undefined, realm: Realm) => Entry | undefined) | undefined;
   readonly #auth: AuthConfig | undefined;
   readonly #guesses = new LoginThrottle();
   readonly #log: ThrottledLog;
@@ -57,12 +59,13 @@ export class HttpAuthenticator {
     // As a password, a named token is never forwarded to an agent.
     const token = parseNamedToken(/^Bearer +(\S+) *$/i.exec(request.headers.authorization ?? "")?.[1] ?? "");
     if (token) request.headers.authorization = basicAuthorization(token);
-    const entry = this.#authenticate(request, realm);
+    const own = this.ownLogin?.(request.headers.authorization, realm);
+    const entry = own ?? this.#authenticate(request, realm);
     const { principal, executor } = entry;
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
     if (name !== undefined) this.#audit?.recordPrincipal(request, name);
     const isOperator = !entry.refusal && !executor && (realm === "readonly" || realm === "readwrite");
-    if (principal !== undefined || isOperator)
+    if (!own && (principal !== undefined || isOperator))
       this.#connections?.add(request.socket, principal, realm === "scheduler", this.#recheckOf(request, realm));
     return entry;
   }

@@ -50,6 +50,7 @@ export const machines: Readonly<Record<string, Machine>> = {
         "clusterRangeChanged containerAddressed",
         "randomly drawn clusters have no cluster network",
       ),
+      rule("recovering|disconnected|registering|running", "launchProgressed", "simulated containers download nothing"),
       rule("recovering|disconnected|registering|running", "dockerChanged", "simulated Docker Engines always start"),
       rule("recovering", "executorSpoke executorUpdated", "executor calls are rejected until the agent has recovered"),
       rule("disconnected|registering|running", "containersRecovered", "occurs once, at the end of recovery"),

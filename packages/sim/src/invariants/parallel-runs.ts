@@ -13,7 +13,7 @@ const liveConditions = new Set([
   "UnreachableInactive",
 ]);
 
-/** Checks after every Marathon event that the ranks of a run are unique, and that a gang runs either whole or not at all. */
+/** Checks after every Marathon event that the ranks of a run are unique, that those of an array are independent and limited, and that a gang runs either whole or not at all. */
 export class ParallelRuns {
   /** For each Marathon process, the tasks of gangs that were live after its previous event. */
   readonly #before = new WeakMap<View, ReadonlySet<string>>();
@@ -23,13 +23,15 @@ export class ParallelRuns {
     const before = this.#before.get(state);
     const taskIds = new Set<string>();
     for (const { run, spec } of state.jobs.runs.all()) {
-      const { parallelism: size, gang, id: jobId } = run.job;
+      const { parallelism: size, gang, array, id: jobId } = run.job;
       if (size === undefined) continue;
       const violation = (text: string): Violation => new Violation("jobs", `run ${run.id} of ${jobId} ${text}`);
       const live = state.instances.ofApp(spec.id).filter(({ condition }) => liveConditions.has(condition));
-      const ranks = [...live.map(({ number = -1 }) => number), ...(run.finishedRanks ?? [])];
+      const ranks = [...live.map(({ number = -1 }) => number), ...(run.finishedRanks ?? []), ...(run.abandonedRanks ?? [])];
       if (new Set(ranks).size < ranks.length || ranks.some((rank) => rank < 0 || rank >= size))
         throw violation(`has the ranks ${ranks.join(", ")}, which are not distinct ranks below ${size}`);
+      if (live.length > (array?.maxConcurrent ?? size)) throw violation(`runs ${live.length} ranks at the same time`);
+      if (array && !run.ends && run.failedRanks?.length) throw violation("is failing because of one rank");
       if (!gang) continue;
       for (const { task } of live) taskIds.add(task?.id ?? "");
       const launched = before ? live.filter(({ task }) => !before.has(task?.id ?? "")).length : 0;

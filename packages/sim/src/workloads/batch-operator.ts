@@ -14,7 +14,7 @@ interface BatchJob {
 /** A run that needs more CPUs than this may never fit beside the apps, or after agents were lost. */
 const smallCpus = 0.6;
 
-/** An operator that starts jobs with priorities and several tasks per run. Every second job is a gang. */
+/** An operator that starts jobs with priorities and several tasks per run. Every second job is a gang, and the last one an array. */
 export class BatchOperator {
   readonly runs = new ParallelRuns();
   readonly #jobs: readonly BatchJob[];
@@ -30,8 +30,14 @@ export class BatchOperator {
     this.#jobs = Array.from({ length: 4 }, (_, i) => {
       const cmd = random.chance(0.75) ? `finish ${random.int(60_000)}` : `fail ${random.int(20_000)} 3`;
       const restart = random.chance(0.7) ? { policy: "ON_FAILURE", activeDeadlineSeconds: 150 } : { policy: "NEVER" };
-      const run = { cmd, cpus: random.pick([0.1, 0.1, 0.5, 1]), mem: 32, restart };
-      return { id: `batch-${i}`, priority: random.int(3), parallelism: 2 + random.int(5), gang: i % 2 === 0, run };
+      const run = {
+        cmd,
+        cpus: random.pick([0.1, 0.1, 0.5, 1]),
+        mem: 32,
+        restart: i === 3 && restart.policy !== "NEVER" ? { ...restart, maxRetries: 2 } : restart,
+      };
+      const array = i === 3 ? { maxConcurrent: 2 } : undefined;
+      return { id: `batch-${i}`, priority: random.int(3), parallelism: 2 + random.int(5), gang: i % 2 === 0, array, run };
     });
     this.#actLater();
   }

@@ -32,11 +32,13 @@ export interface FrameworkInfo {
   readonly labels?: Labels | undefined;
   readonly offer_filters?: Readonly<Record<string, OfferFilters>> | undefined;
   readonly wants_shutdown_notice?: boolean | undefined;
+  readonly wants_launch_progress?: boolean | undefined;
 }
 /** The default values of optional FrameworkInfo fields. */
 export const FrameworkInfo_defaults = { failover_timeout: 0, checkpoint: false, role: "*" } as const;
 
 export function writeFrameworkInfo(w: Writer, m: FrameworkInfo): void {
+  if (m.wants_launch_progress !== undefined) w.bool(8008, m.wants_launch_progress);
   if (m.wants_shutdown_notice !== undefined) w.bool(8000, m.wants_shutdown_notice);
   if (m.offer_filters !== undefined) {
     const map = m.offer_filters;
@@ -127,6 +129,9 @@ export function readFrameworkInfo(r: Reader, into?: FrameworkInfo): FrameworkInf
       case 8000:
         m.wants_shutdown_notice = r.bool();
         break;
+      case 8008:
+        m.wants_launch_progress = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -171,6 +176,9 @@ export function textFrameworkInfo(m: FrameworkInfo): string {
   if (m.wants_shutdown_notice !== undefined) {
     text += ',"wants_shutdown_notice":' + jsonPlain(m.wants_shutdown_notice);
   }
+  if (m.wants_launch_progress !== undefined) {
+    text += ',"wants_launch_progress":' + jsonPlain(m.wants_launch_progress);
+  }
   return `${text}}`;
 }
 
@@ -189,6 +197,7 @@ export const FrameworkInfo: MessageCodec<FrameworkInfo> = /* @__PURE__ */ messag
   ["labels", 11, "optional", "message", () => Labels],
   ["offer_filters", 13, "map", "message", () => OfferFilters],
   ["wants_shutdown_notice", 1000, "optional", "bool"],
+  ["wants_launch_progress", 1001, "optional", "bool"],
 ]);
 
 /** mesos.v1.FrameworkInfo.Capability */

@@ -34,9 +34,11 @@ export interface TaskInfo {
   readonly discovery?: DiscoveryInfo | undefined;
   readonly max_completion_time?: DurationInfo | undefined;
   readonly limits?: Readonly<Record<string, Value_Scalar>> | undefined;
+  readonly run?: RunInfo | undefined;
 }
 
 export function writeTaskInfo(w: Writer, m: TaskInfo): void {
+  if (m.run !== undefined) { const at = w.open(); writeRunInfo(w, m.run); w.close(8002, at); }
   if (m.limits !== undefined) {
     const map = m.limits;
     for (const key of Object.keys(map).reverse()) {
@@ -155,6 +157,12 @@ export function readTaskInfo(r: Reader, into?: TaskInfo): TaskInfo {
       case 122:
         setEntry((m.limits ??= {}), readEntry(r, readValue_Scalar));
         break;
+      case 8002: {
+        const outer = r.open();
+        m.run = readRunInfo(r, m.run);
+        r.close(outer);
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -204,6 +212,9 @@ export function textTaskInfo(m: TaskInfo): string {
   if (m.limits !== undefined && hasEntries(m.limits)) {
     text += ',"limits":' + jsonMap(m.limits, textValue_Scalar);
   }
+  if (m.run !== undefined) {
+    text += ',"run":' + textRunInfo(m.run);
+  }
   return `${text}}`;
 }
 
@@ -223,6 +234,110 @@ export const TaskInfo: MessageCodec<TaskInfo> = /* @__PURE__ */ messageCodec<Tas
   ["discovery", 11, "optional", "message", () => DiscoveryInfo],
   ["max_completion_time", 14, "optional", "message", () => DurationInfo],
   ["limits", 15, "map", "message", () => Value_Scalar],
+  ["run", 1000, "optional", "message", () => RunInfo],
+]);
+
+/** mesos.v1.RunInfo */
+export interface RunInfo {
+  readonly workdir?: string | undefined;
+  readonly starts_in_sandbox?: boolean | undefined;
+  readonly outputs?: readonly string[] | undefined;
+  readonly outputs_uri?: string | undefined;
+  readonly requires_outputs?: boolean | undefined;
+  readonly restores_outputs?: boolean | undefined;
+  readonly registers_framework?: boolean | undefined;
+}
+
+export function writeRunInfo(w: Writer, m: RunInfo): void {
+  if (m.registers_framework !== undefined) w.bool(56, m.registers_framework);
+  if (m.restores_outputs !== undefined) w.bool(48, m.restores_outputs);
+  if (m.requires_outputs !== undefined) w.bool(40, m.requires_outputs);
+  if (m.outputs_uri !== undefined) w.string(34, m.outputs_uri);
+  if (m.outputs !== undefined) {
+    const list = m.outputs;
+    for (let i = list.length - 1; i >= 0; i--) w.string(26, list[i]!);
+  }
+  if (m.starts_in_sandbox !== undefined) w.bool(16, m.starts_in_sandbox);
+  if (m.workdir !== undefined) w.string(10, m.workdir);
+}
+
+const ShapeRunInfo = /* @__PURE__ */ shape();
+export function readRunInfo(r: Reader, into?: RunInfo): RunInfo {
+  const m = (into ?? new ShapeRunInfo()) as Mutable<RunInfo>;
+  while (r.pos < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 10:
+        m.workdir = r.string();
+        break;
+      case 16:
+        m.starts_in_sandbox = r.bool();
+        break;
+      case 26: {
+        m.outputs = append(m.outputs, r.string());
+        break;
+      }
+      case 34:
+        m.outputs_uri = r.string();
+        break;
+      case 40:
+        m.requires_outputs = r.bool();
+        break;
+      case 48:
+        m.restores_outputs = r.bool();
+        break;
+      case 56:
+        m.registers_framework = r.bool();
+        break;
+      default:
+        r.skip(tag);
+    }
+  }
+  return m;
+}
+
+export function textRunInfo(m: RunInfo): string {
+  let text = "";
+  let comma = "{";
+  if (m.workdir !== undefined) {
+    text += '{"workdir":' + jsonString(m.workdir);
+    comma = ",";
+  }
+  if (m.starts_in_sandbox !== undefined) {
+    text += comma + '"starts_in_sandbox":' + jsonPlain(m.starts_in_sandbox);
+    comma = ",";
+  }
+  if (m.outputs !== undefined && m.outputs.length > 0) {
+    text += comma + '"outputs":' + jsonArray(m.outputs, jsonString);
+    comma = ",";
+  }
+  if (m.outputs_uri !== undefined) {
+    text += comma + '"outputs_uri":' + jsonString(m.outputs_uri);
+    comma = ",";
+  }
+  if (m.requires_outputs !== undefined) {
+    text += comma + '"requires_outputs":' + jsonPlain(m.requires_outputs);
+    comma = ",";
+  }
+  if (m.restores_outputs !== undefined) {
+    text += comma + '"restores_outputs":' + jsonPlain(m.restores_outputs);
+    comma = ",";
+  }
+  if (m.registers_framework !== undefined) {
+    text += comma + '"registers_framework":' + jsonPlain(m.registers_framework);
+    comma = ",";
+  }
+  return text === "" ? "{}" : `${text}}`;
+}
+
+export const RunInfo: MessageCodec<RunInfo> = /* @__PURE__ */ messageCodec<RunInfo>("mesos.v1.RunInfo", writeRunInfo, readRunInfo, textRunInfo, [
+  ["workdir", 1, "optional", "string"],
+  ["starts_in_sandbox", 2, "optional", "bool"],
+  ["outputs", 3, "repeated", "string"],
+  ["outputs_uri", 4, "optional", "string"],
+  ["requires_outputs", 5, "optional", "bool"],
+  ["restores_outputs", 6, "optional", "bool"],
+  ["registers_framework", 7, "optional", "bool"],
 ]);
 
 /** mesos.v1.TaskGroupInfo */
@@ -534,9 +649,11 @@ export interface TaskStatus {
   readonly container_status?: ContainerStatus | undefined;
   readonly unreachable_time?: TimeInfo | undefined;
   readonly limitation?: TaskResourceLimitation | undefined;
+  readonly launch_progress?: string | undefined;
 }
 
 export function writeTaskStatus(w: Writer, m: TaskStatus): void {
+  if (m.launch_progress !== undefined) w.string(8002, m.launch_progress);
   if (m.limitation !== undefined) { const at = w.open(); writeTaskResourceLimitation(w, m.limitation); w.close(130, at); }
   if (m.check_status !== undefined) { const at = w.open(); writeCheckStatusInfo(w, m.check_status); w.close(122, at); }
   if (m.unreachable_time !== undefined) { const at = w.open(); writeTimeInfo(w, m.unreachable_time); w.close(114, at); }
@@ -641,6 +758,9 @@ export function readTaskStatus(r: Reader, into?: TaskStatus): TaskStatus {
         r.close(outer);
         break;
       }
+      case 8002:
+        m.launch_progress = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -695,6 +815,9 @@ export function textTaskStatus(m: TaskStatus): string {
   if (m.limitation !== undefined) {
     text += ',"limitation":' + textTaskResourceLimitation(m.limitation);
   }
+  if (m.launch_progress !== undefined) {
+    text += ',"launch_progress":' + jsonString(m.launch_progress);
+  }
   return `${text}}`;
 }
 
@@ -715,6 +838,7 @@ export const TaskStatus: MessageCodec<TaskStatus> = /* @__PURE__ */ messageCodec
   ["container_status", 13, "optional", "message", () => ContainerStatus],
   ["unreachable_time", 14, "optional", "message", () => TimeInfo],
   ["limitation", 16, "optional", "message", () => TaskResourceLimitation],
+  ["launch_progress", 1000, "optional", "string"],
 ]);
 
 /** Numbers of mesos.v1.TaskStatus.Source. */

@@ -170,8 +170,12 @@ public final class SchedulerSession implements Subscriber {
       MessageReader task = new MessageReader(one);
       agents.put(task.message(2).text(1), task.message(3).text(1));
     }
+    // If the call was lost, its offers are still outstanding. Otherwise declining them has no effect.
+    MessageWriter decline = new MessageWriter();
+    for (byte[] offerId : new MessageReader(contents.toBytes()).all(1)) decline.bytes(1, offerId);
     subscription.call(
         SchedulerCall.ACCEPT.toBytes(framework.id(), contents),
+        SchedulerCall.DECLINE.toBytes(framework.id(), decline),
         (outcome, reason) -> {
           if (outcome == Outcome.UNKNOWN) markUnconfirmed(tasks);
           else if (outcome != Outcome.ACCEPTED) reportLost(tasks, reason);
@@ -221,8 +225,11 @@ public final class SchedulerSession implements Subscriber {
   }
 
   private void send(SchedulerCall type, MessageWriter contents) {
+    byte[] call = type.toBytes(framework.id(), contents);
+    // Only a message must not arrive twice. Declining no offer tests the connection instead.
     subscription.call(
-        type.toBytes(framework.id(), contents),
+        call,
+        type == SchedulerCall.MESSAGE ? SchedulerCall.DECLINE.toBytes(framework.id(), new MessageWriter()) : call,
         (outcome, reason) -> {
           Level level = type == SchedulerCall.TEARDOWN ? Level.WARNING : Level.FINE; // A lost TEARDOWN can leave tasks running.
           if (outcome != Outcome.ACCEPTED) log.log(level, type + " was lost: " + reason);

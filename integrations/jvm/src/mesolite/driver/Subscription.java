@@ -12,8 +12,8 @@ import mesolite.driver.HttpConnection.Response;
 
 /**
  * A subscription to the v1 API of a master or an agent. It receives events on one connection and sends calls in order on another,
- * and resubscribes when the stream breaks. A failed call also closes the stream, so that the caller learns that something may be
- * missing.
+ * and resubscribes when the stream breaks. A failed call that cannot be repaired also closes the stream, so that the caller
+ * learns that something may be missing.
  */
 public final class Subscription {
   /** The outcome of a call. */
@@ -35,6 +35,7 @@ public final class Subscription {
   private static final int RESPONSE_TIMEOUT_MS = 15_000;
   /** Servers close idle connections, possibly just as the next call is sent. Node does so after 5 s. */
   private static final long MAX_IDLE_NANOS = 2_000_000_000L;
+  private static final int MAX_REPAIRS = 5;
   private static final int MAX_REDIRECTS = 5;
   private static final int INITIAL_BACKOFF_MS = 100;
   private static final int MAX_EVENT_BYTES = 512 * 1024 * 1024; // The offers of 10,000 agents take about 20 MB.
@@ -93,7 +94,15 @@ public final class Subscription {
 
   /** Queues a call behind the earlier ones. The reply callback runs on the sender thread. */
   public void call(byte[] call, Reply reply) {
-    calls.add(call.length, () -> send(call, reply));
+    call(call, null, reply);
+  }
+
+  /**
+   * @param repair the call to send if the outcome of `call` is unknown, or null. It keeps the stream open, whose end removes a
+   *     framework without a failover timeout.
+   */
+  public void call(byte[] call, byte[] repair, Reply reply) {
+    calls.add(call.length, () -> send(call, repair, reply));
   }
 
   /** Returns the server of the current stream, or null if there is no stream. */
@@ -244,26 +253,37 @@ public final class Subscription {
 
   // --- Sender thread ---
 
-  private void send(byte[] call, Reply reply) {
+  private void send(byte[] call, byte[] repair, Reply reply) {
     Stream now = stream;
     if (now == null) {
       reply.completed(Outcome.NOT_SENT, "not connected");
       return;
     }
-    try {
-      Response response = connectionFor(now).post(path, headersOf(now), call);
-      String text = response.text();
-      // A 403 means that the server no longer knows the stream.
-      if (response.status >= 500 || response.status == 403) throw new IOException(now.server + " responded with " + response.status + " " + text);
-      idleSince = response.isLast() ? System.nanoTime() - MAX_IDLE_NANOS : System.nanoTime();
-      if (response.status < 300) reply.completed(Outcome.ACCEPTED, null);
-      else reply.completed(Outcome.REFUSED, now.server + " rejected a call: " + response.status + " " + text);
-    } catch (IOException e) {
+    String failure = null;
+    for (int repairs = 0; ; repairs++) {
+      byte[] sent = repairs == 0 ? call : repair;
+      boolean isStreamLost = false;
+      try {
+        Response response = connectionFor(now).post(path, headersOf(now), sent);
+        String text = response.text();
+        isStreamLost = response.status == 403;
+        if (response.status >= 500 || isStreamLost) throw new IOException(now.server + " responded with " + response.status + " " + text);
+        idleSince = response.isLast() ? System.nanoTime() - MAX_IDLE_NANOS : System.nanoTime();
+        if (sent != call) reply.completed(Outcome.UNKNOWN, failure);
+        else if (response.status < 300) reply.completed(Outcome.ACCEPTED, null);
+        else reply.completed(Outcome.REFUSED, now.server + " rejected a call: " + response.status + " " + text);
+        return;
+      } catch (IOException e) {
+        failure = e.getMessage();
+      }
       close(outgoing);
       outgoing = null;
-      close(now.connection); // The listener detects this, notifies the subscriber and resubscribes.
-      reply.completed(Outcome.UNKNOWN, e.getMessage());
+      if (repair == null || isStreamLost || repairs == MAX_REPAIRS) break;
+      pause((long) INITIAL_BACKOFF_MS << repairs);
+      if (stream != now || isClosed) break;
     }
+    close(now.connection); // The listener detects this, notifies the subscriber and resubscribes.
+    reply.completed(Outcome.UNKNOWN, failure);
   }
 
   private Map<String, String> headersOf(Stream now) {

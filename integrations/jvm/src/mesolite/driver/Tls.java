@@ -102,6 +102,8 @@ final class Tls {
     String file = pathOf("CA_FILE");
     if (file == null) file = variables.get("MESOLITE_CA_FILE");
     if (caPem != null) factory.init(storeOf(certificatesOf(caPem, "the context")));
+    else if (file == null && variables.containsKey("MESOLITE_CA"))
+      factory.init(storeOf(certificatesOf(variables.get("MESOLITE_CA"), "MESOLITE_CA")));
     else factory.init(file == null || file.isEmpty() ? null : storeOf(certificatesIn(file))); // Null selects the JVM's trust store.
     return factory.getTrustManagers();
   }

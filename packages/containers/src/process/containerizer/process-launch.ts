@@ -77,6 +77,7 @@ export async function launchProcess(
     user,
     signal: cancel,
     onUri: (uri) => progress({ kind: "fetching", uri }),
+    onBytes: (bytes, totalBytes) => progress({ kind: "received", bytes, totalBytes }),
   });
   if (!fetched.ok) return fetched;
   return limitConcurrency(() => start(spec, prepared.value, container, cancel, dependencies, progress));

@@ -15,6 +15,7 @@ import type { App } from "../app/app.ts";
 import { topGroupOf } from "../app/named-mounts.ts";
 import { validateApp } from "../app/validate-app.ts";
 import { groupByPath, type Refused, type Violation, violation } from "../failure.ts";
+import { isWithin } from "../path-id.ts";
 import { readDefinition } from "../read-json.ts";
 import { timestampOf } from "../timestamp.ts";
 import { runSpecOf, jobPath, volumeNamesOfJob } from "./run-spec.ts";
@@ -26,6 +27,7 @@ export function readJob(value: unknown, config: MarathonConfig, nowMs: number): 
     ...scheduleViolations(job, nowMs),
     ...dependencyViolations(job),
     ...gangViolations(job),
+    ...batchViolations(job),
     ...runViolations(job, config, nowMs),
   ]);
   return read.ok ? read : err({ ...read.error, violations: read.error.violations.map(withRange) });
@@ -88,6 +90,27 @@ const maxGangSize = 128;
 
 function gangViolations({ gang, parallelism = 1 }: Job): Violation[] {
   return gang && parallelism > maxGangSize ? [violation("/parallelism", `must be at most ${maxGangSize} for a gang`)] : [];
+}
+
+function batchViolations({ array, gang, parallelism, run }: Job): Violation[] {
+  const { outputs = [], workdir = "", restart, framework, gpuModel, gpus, app } = run;
+  const isPlain = (path: string): boolean => path.split("/").every((part) => !["", ".", ".."].includes(part));
+  const overlaps = (path: string, i: number): boolean => outputs.some((other, j) => i !== j && isWithin(path, other));
+  const rules: readonly (readonly [isBroken: unknown, path: string, message: string])[] = [
+    [array && (gang || parallelism === undefined), "/array", "needs parallelism, and cannot be combined with gang"],
+    [
+      array && restart.policy === "ON_FAILURE" && restart.maxRetries === undefined,
+      "/run/restart/maxRetries",
+      "is required to retry the ranks of an array",
+    ],
+    [restart.maxRetries && restart.policy !== "ON_FAILURE", "/run/restart/maxRetries", "needs the policy ON_FAILURE"],
+    [!outputs.every(isPlain), "/run/outputs", 'must be paths below the sandbox, such as "model" or "out/report.csv"'],
+    [outputs.some(overlaps), "/run/outputs", "must not contain each other"],
+    [workdir.split("/").includes(".."), "/run/workdir", 'must not contain ".."'],
+    [framework && (parallelism ?? 1) > 1, "/run/framework", "cannot be combined with parallelism"],
+    [gpuModel !== undefined && gpus === 0 && app === undefined, "/run/gpuModel", "needs gpus"],
+  ];
+  return rules.flatMap(([isBroken, path, message]) => (isBroken ? violation(path, message) : []));
 }
 
 function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violation[] {

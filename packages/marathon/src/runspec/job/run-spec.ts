@@ -1,5 +1,6 @@
 import type { JobDefinition as Job } from "@mesolite/api";
 import { must } from "@mesolite/base";
+import { gpuModelAttributeName } from "@mesolite/resources";
 import type { MarathonConfig } from "../../config.ts";
 import type { RawApp, App } from "../app/app.ts";
 import { fullVolumeName, volumeNamesOf } from "../app/named-mounts.ts";
@@ -50,13 +51,15 @@ export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, ve
     env: run.env,
     secrets: run.secrets,
     // Metronome has always accepted and ignored a constraint without a value, for the operators that it has.
-    constraints: run.placement.constraints.flatMap(({ attribute, operator, value }) =>
-      value === undefined
-        ? operator === "UNIQUE" || operator === "MAX_PER"
-          ? [[attribute, operator]]
-          : []
-        : [[attribute, operator, value]],
-    ),
+    constraints: run.placement.constraints
+      .flatMap(({ attribute, operator, value }) =>
+        value === undefined
+          ? operator === "UNIQUE" || operator === "MAX_PER"
+            ? [[attribute, operator]]
+            : []
+          : [[attribute, operator, value]],
+      )
+      .concat(gpuConstraints(run)),
     fetch: run.artifacts,
     container,
     networks: run.networks,
@@ -73,6 +76,13 @@ export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, ve
   const { revocable, defaultUser } = job;
   const own = { ...spec, ...(revocable && { revocable }), ...(defaultUser !== undefined && { defaultUser }) };
   return withRunParameters(job.base ? runOfApp(job.base, own, run) : own, run);
+}
+
+/** Matches whole words in any case, so that `a10` does not select an A100. */
+function gpuConstraints({ gpuModel }: Job["run"]): string[][] {
+  return gpuModel === undefined
+    ? []
+    : [[gpuModelAttributeName, "LIKE", `(?i).*\\b${gpuModel.trim().replace(/\W+/g, "\\W+")}\\b.*`]];
 }
 
 function withRunParameters(spec: App, { entrypoint, stdin, tty }: Job["run"]): App {

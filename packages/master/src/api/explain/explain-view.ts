@@ -8,6 +8,7 @@ import type {
   RoleOffers,
 } from "@mesolite/api";
 import type { AgentExplanation, AgentReason, Holder as AllocatorHolder, RoleExplanation } from "@mesolite/allocator";
+import { parseRunPrincipal } from "@mesolite/base";
 import { type ApiRequest, badRequest, forbidden, jsonReply, textReply, userOf, type Viewer } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers, quantitiesOf, quantitiesToNumbers, sumResources } from "@mesolite/resources";
 import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
@@ -60,9 +61,9 @@ const scalars = ["cpus", "mem", "disk", "gpus", "network_bandwidth"] as const;
 
 /** GET /explain?framework_id=…|role=…|task_id=…[&request=…][&agent_id=…][&limit=…][&cpus=…&mem=…&disk=…&gpus=…[&agents=ID,ID…]] */
 export function explainView({ query }: ApiRequest, context: ApiContext): ApiResult {
-  const [frameworkId, role, agentId] = [query.get("framework_id"), query.get("role"), query.get("agent_id")];
-  const taskId = query.get("task_id");
-  if (taskId !== undefined) return explainTask(context, taskId);
+  const [taskId, role, agentId] = [query.get("task_id"), query.get("role"), query.get("agent_id")];
+  const frameworkId = taskId === undefined ? query.get("framework_id") : frameworkOfTask(context, taskId);
+  if (taskId !== undefined && frameworkId === undefined) return explainTask(context, taskId);
   if (frameworkId === undefined && role === undefined)
     return badRequest("Specify a framework or a role: /explain?framework_id=ID, /explain?role=ROLE, or both");
   const limit = limitOf(query.get("limit"));
@@ -97,6 +98,11 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiResu
     .filter(({ facts, remedies }) => facts.length + remedies.length > 0);
   const explanation = explanationOf(context, pairs, agentId, limit, results);
   return jsonReply(JSON.stringify({ ...explanation, ...(sharing.length > 0 && { sharing }), ...room }));
+}
+
+/** Returns the ID of the last framework that a task has registered. */
+function frameworkOfTask({ state }: ApiContext, taskId: string): string | undefined {
+  return [...state.frameworks.values()].findLast(({ info }) => parseRunPrincipal(info.principal)?.taskId === taskId)?.id;
 }
 
 /** Reports for whom a task was preempted. */

@@ -10,7 +10,7 @@ import { Problem } from "../../shared/problem.tsx";
 import { SearchBox } from "../../shared/search-box.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
-import { artifacts } from "./artifacts.ts";
+import { artifactsBelow } from "./artifacts.ts";
 import { messages } from "./messages.ts";
 
 const UploadDialog = lazy(async () => ({ default: (await import("./dialogs.tsx")).UploadDialog }));
@@ -18,7 +18,7 @@ const DeleteDialog = lazy(async () => ({ default: (await import("./dialogs.tsx")
 
 /** Lists the files of the artifact store, with their copies and the space that they use. */
 export function ArtifactsPage(): ReactNode {
-  const { data, error, dataUpdatedAt } = useQuery(artifacts);
+  const { data, error, dataUpdatedAt } = useQuery(artifactsBelow());
   const [search, setSearch] = useState("");
   const [isUploading, setUploading] = useState(false);
   const [removed, remove] = useState<string>();

@@ -6,20 +6,21 @@ import { uploadFile } from "../upload-file.ts";
 /** No event reports changes to artifacts, so they are polled. */
 const pollMs = 10_000;
 
-export const artifacts = queryOptions({
-  queryKey: ["artifacts"],
-  queryFn: async ({ signal }) => {
-    const page = (after?: string): Promise<ArtifactList> =>
-      marathon.connection.get("/v2/artifacts", { signal, query: { after } });
-    let list = await page();
-    while (list.next !== undefined) {
-      const more = await page(list.next);
-      list = { ...more, artifacts: list.artifacts.concat(more.artifacts) };
-    }
-    return list;
-  },
-  refetchInterval: pollMs,
-});
+export const artifactsBelow = (path?: string) =>
+  queryOptions({
+    queryKey: ["artifacts", path],
+    queryFn: async ({ signal }) => {
+      const page = (after?: string): Promise<ArtifactList> =>
+        marathon.connection.get("/v2/artifacts", { signal, query: { path, after } });
+      let list = await page();
+      while (list.next !== undefined) {
+        const more = await page(list.next);
+        list = { ...more, artifacts: list.artifacts.concat(more.artifacts) };
+      }
+      return list;
+    },
+    refetchInterval: pollMs,
+  });
 
 export const uploadArtifact = (path: string, file: File): Promise<unknown> => uploadFile(artifactRoute(path), file);
 

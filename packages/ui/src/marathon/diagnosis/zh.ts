@@ -243,8 +243,10 @@ export const cause = renderer<Cause, "kind">("kind", {
   ending: stopping,
   notReady: ({ instances, failure }) => `${instances} 个运行中的实例尚未通过就绪检查${quoted("检查结果", failure)}`,
   notSteady: ({ instances, leftMs }) => `${instances} 个新实例需再稳定运行 ${span(leftMs)}，部署才会继续`,
-  starting: ({ instances, sinceMs, leftMs }) =>
-    `${instances} 个实例已启动 ${since(sinceMs)}但尚未运行：可能正在拉取镜像和文件，或节点响应较慢。${span(leftMs)}后仍未运行的实例将被重新启动`,
+  starting: ({ instances, sinceMs, leftMs, progress }) =>
+    progress
+      ? `正在下载 ${progress}`
+      : `${instances} 个实例已启动 ${since(sinceMs)}但尚未运行：可能正在拉取镜像和文件，或节点响应较慢。${span(leftMs)}后仍未运行的实例将被重新启动`,
   unconfirmed: ({ instances, host, sinceMs, removalPause: pause, awaitsAdoption }) => {
     if (awaitsAdoption)
       return `${instances} 个实例的状态未确认：节点 ${host} 正在等待接管，请在该机器上运行“sudo mesolite join TOKEN --adopt”。如果该机器已永久损坏，请运行“mesolite drain ${host} --gone”`;
@@ -333,7 +335,12 @@ export const cause = renderer<Cause, "kind">("kind", {
       : `该作业可以使用可撤销 CPU：每个任务需要 ${wanted} 核；各节点共有 ${total} 核，其中空闲 ${free} 核，单个节点最多空闲 ${largest} 核${largest >= wanted ? "。任务还需要同一节点上的常规内存等其他资源" : ""}`,
   ranksStopping: ({ instances, restarts }) =>
     `本次运行有任务提前退出，Marathon 正在终止其余 ${instances} 个任务，${restarts ? "随后整组重启" : "随后本次运行将失败"}`,
-  runTooLarge: ({ needs, size, capacity, constraints }) => {
+  waitsForDrivers: ({ drivers }) =>
+    `正在等待其他 ${drivers} 个框架运行结束。它们的驱动程序最多使用四分之一的资源，以便为其任务留出空间`,
+  runTooLarge: ({ needs, size, capacity, constraints, teamLimit, gpuModels }) => {
+    if (teamLimit)
+      return `该运行需要 ${size} 个任务，每个需要 ${amounts(needs)}，但团队的上限是 ${amounts(teamLimit)}。请减少资源需求，或请管理员提高上限`;
+    if (gpuModels) return `没有节点具有所需型号的 GPU。集群中的型号：${gpuModels.join("、") || "无"}`;
     if (capacity === 0) return `每个任务需要 ${amounts(needs)}，但符合约束的节点都不够大。请减少资源需求、修改约束或添加节点`;
     const limited = constraints ? `受约束 ${constraints.map((constraint) => constraint.join(" ")).join("、")} 的限制，` : "";
     return `该任务组有 ${size} 个任务，每个需要 ${amounts(needs)}，但${limited}集群即使完全空闲也只能容纳 ${capacity} 个。请降低 parallelism、${constraints ? "修改约束" : "减少资源需求"}或添加节点`;

@@ -10,8 +10,8 @@ const active = (id: string, status: string, minute: number) => ({ id, status, cr
 test("takes the later of the last success and the last failure as a job's last run", () => {
   const last = (lastSuccessAt: string | null, lastFailureAt: string | null) =>
     jobRow({ ...job, historySummary: { lastSuccessAt, lastFailureAt } }).last;
-  expect(last(at(1), at(2))).toEqual({ isSuccess: false, atMs: Date.parse(at(2)) });
-  expect(last(at(2), null)).toEqual({ isSuccess: true, atMs: Date.parse(at(2)) });
+  expect(last(at(1), at(2))).toEqual({ state: "failed", atMs: Date.parse(at(2)) });
+  expect(last(at(2), null)).toEqual({ state: "succeeded", atMs: Date.parse(at(2)) });
   expect(last(null, null)).toBeUndefined();
 });
 

@@ -5,7 +5,7 @@ import type { Job } from "./jobs.ts";
 /** A row of the job list. */
 export interface JobRow {
   readonly job: Job;
-  readonly last: { readonly isSuccess: boolean; readonly atMs: number } | undefined;
+  readonly last: { readonly state: RunRow["state"]; readonly atMs: number } | undefined;
   readonly running: number;
   readonly waiting: number;
   /** The time of the next scheduled run, or Infinity if there is none. */
@@ -13,14 +13,17 @@ export interface JobRow {
 }
 
 export function jobRow(job: Job): JobRow {
-  const { lastSuccessAt = null, lastFailureAt = null } = job.historySummary ?? {};
+  const { lastSuccessAt = null, lastFailureAt = null, wasLastCanceled } = job.historySummary ?? {};
   const [successMs, failureMs] = [timeOf(lastSuccessAt), timeOf(lastFailureAt)];
   const waiting = job.activeRuns.filter(isWaiting).length;
   return {
     job,
     last:
       Math.max(successMs, failureMs) > 0
-        ? { isSuccess: successMs >= failureMs, atMs: Math.max(successMs, failureMs) }
+        ? {
+            state: successMs >= failureMs ? "succeeded" : wasLastCanceled ? "canceled" : "failed",
+            atMs: Math.max(successMs, failureMs),
+          }
         : undefined,
     running: job.activeRuns.length - waiting,
     waiting,
@@ -36,7 +39,7 @@ function isWaiting({ status, ranks, tasks }: JobRun): boolean {
 /** One run of a job, either active or finished. */
 export interface RunRow {
   readonly id: string;
-  readonly state: "running" | "waitingForPlace" | "stopping" | "succeeded" | "failed";
+  readonly state: "running" | "waitingForPlace" | "stopping" | "succeeded" | "failed" | "canceled";
   readonly beganMs: number;
   readonly tookMs: number | undefined;
   readonly tries: number;
@@ -44,6 +47,7 @@ export interface RunRow {
   readonly reason: FinishedJobRun["reason"];
   /** The progress of an active run with ranks. */
   readonly ranks?: JobRun["ranks"];
+  readonly unfinishedRanks?: FinishedJobRun["unfinishedRanks"];
   /** The tasks of a run with ranks, sorted by rank and then by age. */
   readonly rankTasks?: readonly JobRunTask[] | undefined;
 }
@@ -54,6 +58,7 @@ export const toneOfRun: Readonly<Record<RunRow["state"], Tone>> = {
   stopping: "wait",
   succeeded: "ok",
   failed: "bad",
+  canceled: "wait",
 };
 
 export const toneOfTask = { running: "busy", succeeded: "ok", failed: "bad", killedTask: "wait", preemptedTask: "wait" } as const;
@@ -68,7 +73,7 @@ export function taskStateOf({ status, completedAt, isPreempted }: JobRunTask): k
 export function runRows({ activeRuns, history }: Pick<Job, "activeRuns" | "history">): RunRow[] {
   const finished = [
     ...(history?.successfulFinishedRuns ?? []).map((run) => finishedRow(run, "succeeded")),
-    ...(history?.failedFinishedRuns ?? []).map((run) => finishedRow(run, "failed")),
+    ...(history?.failedFinishedRuns ?? []).map((run) => finishedRow(run, run.reason === "stopped" ? "canceled" : "failed")),
   ];
   return [...activeRuns.map(activeRow), ...finished].sort((a, b) => b.beganMs - a.beganMs);
 }
@@ -94,10 +99,20 @@ function activeRow(run: JobRun): RunRow {
   };
 }
 
-function finishedRow(run: FinishedJobRun, state: "succeeded" | "failed"): RunRow {
+function finishedRow(run: FinishedJobRun, state: RunRow["state"]): RunRow {
   const beganMs = timeOf(run.createdAt);
-  const { id, finishedAt, taskCount: tries, lastTask: task, reason } = run;
-  return { id, state, beganMs, tookMs: timeOf(finishedAt) - beganMs, tries, task, reason, rankTasks: byRank(run.rankTasks) };
+  const { id, finishedAt, taskCount: tries, lastTask: task, reason, unfinishedRanks } = run;
+  return {
+    id,
+    state,
+    beganMs,
+    tookMs: timeOf(finishedAt) - beganMs,
+    tries,
+    task,
+    reason,
+    unfinishedRanks,
+    rankTasks: byRank(run.rankTasks),
+  };
 }
 
 function timeOf(time: string | null): number {

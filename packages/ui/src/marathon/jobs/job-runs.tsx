@@ -9,7 +9,9 @@ import { span } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
+import { marathon } from "../client.ts";
 import { type Action, useAction } from "../use-action.ts";
+import { JobOutputs } from "./job-outputs.tsx";
 import { type RunRow, runRows, taskStateOf, toneOfRun, toneOfTask } from "./job-rows.ts";
 import { type Job, stopRun } from "./jobs.ts";
 import { messages } from "./messages.ts";
@@ -19,6 +21,8 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
   const stop = useAction(() => Promise.all(job.activeRuns.map(({ id }) => stopRun(job.id, id))));
   const [chosenId, choose] = useState<string>();
   const rows = runRows(job);
+  const repeat = useAction(() => marathon.jobs.startRun(job.id, { onlyFailed: true }));
+  const unfinished = rows[0]?.unfinishedRanks?.length ?? 0;
   const ranked = rows.filter(({ rankTasks }) => rankTasks?.length);
   const shown = ranked.find(({ id }) => id === chosenId) ?? ranked[0];
   return (
@@ -27,8 +31,13 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
         <h2 className="apart">{messages.runs}</h2>
         <span className="push" />
         {job.activeRuns.length > 0 && <StopButton stop={stop} />}
+        {unfinished > 0 && (
+          <Button className="writes" isSmall isPending={repeat.isPending} onClick={() => repeat.run(false)}>
+            {messages.repeatFailed(unfinished)}
+          </Button>
+        )}
       </div>
-      <Problem error={stop.error} />
+      <Problem error={stop.error ?? repeat.error} />
       <DataTable
         label={messages.runs}
         rows={rows}
@@ -36,8 +45,9 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
         rowKey={({ id }) => id}
         empty={messages.noRunYet}
         isOrdered
-        isMain={!shown}
+        isMain={!shown && !job.run.outputs}
       />
+      {job.run.outputs && <JobOutputs job={job} />}
       {shown && (
         <>
           <h2 className="apart">{messages.ranksOf(shown.id)}</h2>
@@ -100,7 +110,12 @@ function columns(jobId: string, choose: (runId: string) => void): CellColumn<Run
     {
       key: "message",
       title: messages.lastMessage,
-      value: ({ reason, task }) => (reason ? messages.reasons[reason] : (task?.message ?? "")),
+      value: ({ reason, task, unfinishedRanks }) =>
+        reason
+          ? messages.reasons[reason]
+          : unfinishedRanks?.length
+            ? messages.unfinishedRanks(unfinishedRanks.join(", "))
+            : (task?.message ?? ""),
     },
     {
       key: "log",

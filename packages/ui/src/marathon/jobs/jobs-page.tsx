@@ -11,7 +11,7 @@ import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import { Name } from "../../shared/name.tsx";
-import { type JobRow, jobRow } from "./job-rows.ts";
+import { jobRow, type JobRow, toneOfRun } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
 import { messages } from "./messages.ts";
 import { RunQueue } from "./run-queue.tsx";
@@ -75,7 +75,7 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
       cell: ({ last }) =>
         last ? (
           <>
-            <StateLabel tone={last.isSuccess ? "ok" : "bad"}>{last.isSuccess ? messages.succeeded : messages.failed}</StateLabel>{" "}
+            <StateLabel tone={toneOfRun[last.state]}>{messages[last.state]}</StateLabel>{" "}
             <span className="muted">
               <Ago atMs={last.atMs} />
             </span>

@@ -1,4 +1,4 @@
-import { NumberInput, TextInput } from "@mantine/core";
+import { Checkbox, NumberInput, TextInput } from "@mantine/core";
 import type { QueuedRun } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
@@ -40,8 +40,8 @@ export function StopRunDialog({ run, close }: Props): ReactNode {
   );
 }
 
-const textFields = ["commandLine", "runImage", "runGroup"] as const;
-const numberFields = ["runCpus", "runMem", "runGpus", "tries", "runMinutes"] as const;
+const textFields = ["commandLine", "runImage", "runGroup", "runOutput"] as const;
+const numberFields = ["runCpus", "runMem", "runGpus", "tries", "runMinutes", "runRetries"] as const;
 type Typed = Partial<Record<(typeof textFields | typeof numberFields)[number], string>>;
 
 /** Submits a one-off run, and opens the page of its job. With `app`, the run has the settings of that app. */
@@ -51,14 +51,15 @@ export function RunCommandDialog({ close, app }: Pick<Props, "close"> & { readon
   const runGroup = useQuery({ ...whoami, enabled: false }).data?.groups[0] ?? "/";
   const [name] = useState(() => `run-${Math.random().toString(16).slice(2, 10)}`);
   const [changes, setChanges] = useState<Typed>({});
+  const [isArray, setIsArray] = useState(false);
   const defaults = app ? { runGroup: app.id.replace(/[^/]*$/, "") } : { runGroup, runCpus: "1", runMem: "128", tries: "1" };
   const typed = { ...defaults, ...changes };
   const isShown = (key: keyof Typed): boolean => !app || ["commandLine", "runCpus", "runMem", "runMinutes"].includes(key);
   const jobId = [...typed.runGroup.split("/").filter(Boolean), name].join(".");
-  const [cpus, mem, gpus, ranks = 1, minutes] = numberFields.map((key) => Number(typed[key]) || undefined);
+  const [cpus, mem, gpus, ranks = 1, minutes, maxRetries] = numberFields.map((key) => Number(typed[key]) || undefined);
   const job = {
     id: jobId,
-    ...(ranks > 1 && { parallelism: ranks, gang: true }),
+    ...(ranks > 1 && { parallelism: ranks, ...(isArray ? { array: {} } : { gang: true }) }),
     timeLimitSeconds: minutes && Math.ceil(minutes * 60),
     run: {
       app: app?.id,
@@ -66,6 +67,8 @@ export function RunCommandDialog({ close, app }: Pick<Props, "close"> & { readon
       cpus,
       mem,
       gpus,
+      ...(typed.runOutput && { outputs: [typed.runOutput], workdir: "." }),
+      ...(maxRetries && { restart: { policy: "ON_FAILURE" as const, maxRetries } }),
       docker: typed.runImage ? { image: typed.runImage } : undefined,
     },
   };
@@ -104,6 +107,7 @@ export function RunCommandDialog({ close, app }: Pick<Props, "close"> & { readon
           onChange={(value) => set(key, value)}
         />
       ))}
+      {ranks > 1 && <Checkbox label={messages.independentTasks} checked={isArray} onChange={() => setIsArray(!isArray)} />}
     </PlanDialog>
   );
 }
