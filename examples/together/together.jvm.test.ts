@@ -44,10 +44,15 @@ test("Spark and MPI finish while the laptop is off and the leading master dies",
   const poll = (read: () => Promise<unknown>) => expect.poll(read, { interval: 3_000, timeout: 600_000 });
   await cluster.type(submit, 600_000);
   await laptop.powerOff();
+  // The MPI job would otherwise finish before Spark has started.
+  const signalRanks = async (name: string) =>
+    (await Promise.all(agents.map((one) => one.run(`pkill -${name} -ef '^/usr/bin/python3 mpi/pi.py' || true`)))).join("");
+  await poll(async () => (await signalRanks("STOP")).match(/pid/g)).toHaveLength(4);
   await poll(() => agents[0].run("mesolite ps")).toMatch(/^etl .* running/m);
   expect((await agents[0].json("mesolite cluster status --json")).masterLeader).toBe("leader");
   expect(await agents[0].run("mesolite queue")).toMatch(/^(?=[^]*data\.spark-.*running)(?=[^]*data\.mpi-.*running)/);
   await leader.powerOff();
+  await signalRanks("CONT");
   await poll(async () => (await agents[0].run("mesolite job")).match(/succeeded|failed/g)).toHaveLength(2);
   await cluster.bootLaptop();
   const output = await cluster.type(results, 600_000);

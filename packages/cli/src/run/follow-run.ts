@@ -14,10 +14,10 @@ import { failureOf, hasExited, noExitStatus, type RunResult } from "./run-result
 import { TaskOutput } from "./task-output.ts";
 import { waitReason } from "./wait-reason.ts";
 
-/** Short commands are polled often. The interval grows to the maximum within ten seconds. */
-const pollMs = { min: 200, max: 1_000 } as const;
+/** Short commands are polled often. The interval grows to the maximum within five seconds. */
+const pollMs = { min: 25, max: 1_000 } as const;
 /** After a keystroke, the output is polled at this interval for this long, so that the echo is immediate. */
-const echoMs = { interval: 20, duration: 2_000 } as const;
+const echoMs = { interval: 20, duration: 2_000, idleInterval: 200 } as const;
 const firstExplainMs = 3_000;
 const explainIntervalMs = 10_000;
 /** How long to keep trying for the last output of a task. It covers a failover and the restart of an agent. */
@@ -41,6 +41,8 @@ export async function throughFailover<T>(request: () => Promise<T>): Promise<T> 
 
 export interface FollowedRun {
   readonly jobId: string;
+  /** Empty if Marathon had not registered yet. */
+  readonly knownFrameworkId: string;
   readonly addresses: Addresses;
   /** Stops the run when it is aborted. */
   readonly stop: AbortSignal;
@@ -49,22 +51,22 @@ export interface FollowedRun {
 }
 
 /** Prints the output of every attempt of a one-off run, until the run has finished. */
-export async function followRun({ jobId, addresses, stop, input }: FollowedRun): Promise<RunResult> {
+export async function followRun({ jobId, knownFrameworkId, addresses, stop, input }: FollowedRun): Promise<RunResult> {
   const client = marathonAt(addresses.marathon);
   const startMs = performance.now();
-  const pause = (): Promise<void> => sleep(Math.min(pollMs.max, Math.max(pollMs.min, (performance.now() - startMs) / 10)));
+  const pause = (): Promise<void> => sleep(Math.min(pollMs.max, Math.max(pollMs.min, (performance.now() - startMs) / 5)));
   const explain = waitReporter(client, jobId);
   const reportProgress = progressReporter(jobId);
   const copies = new Map<string, Promise<boolean>>();
   const latest = new Map<string, JobRunTask>();
   const preempted = new Set<string>();
-  let [live, runId, frameworkId] = [new Set<string>(), "", ""];
+  let [live, runId, frameworkId] = [new Set<string>(), "", knownFrameworkId];
   const stateOf = (task: JobRunTask) => (): TaskState => ({ ...task, ...latest.get(task.id), isLive: live.has(task.id) });
   let typedAtMs = -Infinity;
   let reader: string | undefined;
   let inputProblem: string | undefined;
   const echoPause = async (): Promise<void> => {
-    const endMs = performance.now() + pollMs.min;
+    const endMs = performance.now() + echoMs.idleInterval;
     do await sleep(echoMs.interval);
     while (performance.now() < endMs && performance.now() > typedAtMs + echoMs.duration);
   };

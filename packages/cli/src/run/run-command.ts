@@ -129,7 +129,7 @@ function separatePassword(command: Command, typed: readonly string[]): void {
 async function run(args: readonly string[], options: RunOptions, command: Command): Promise<void> {
   checkOptions(options);
   // A wrong address must fail here, because later requests are repeated until a leader responds.
-  await fromMarathon(options.marathon, marathonAt(options.marathon).info());
+  const { frameworkId } = await fromMarathon(options.marathon, marathonAt(options.marathon).info());
   const app = options.app === undefined ? undefined : await appOfRun(options.app, options.marathon);
   const group = app === undefined ? (options.group ?? (await ownGroup(command))) : posix.dirname(app);
   const network = options.network ?? (await gangNetwork(options, group));
@@ -137,7 +137,8 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   await checkSupport(wanted, options.marathon);
   const pinned = JSON.parse(await withPushedImages(JSON.stringify(wanted), options.marathon)) as JobInput;
   const job = await withLocalFiles(pinned, options.marathon, options.upload);
-  for (const text of await emptyNetworkNotes(job, options.marathon)) note(text);
+  const hasOwnPeers = job.gang ?? job.run.framework;
+  for (const text of hasOwnPeers ? [] : await emptyNetworkNotes(job, options.marathon)) note(text);
   if (options.detach) {
     await submit(job, options);
     await print(`${job.id}\n`);
@@ -147,7 +148,9 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   const stop = stopSignal(job.id);
   await submit(job, options);
   const input = options.interactive && (options.tty ? "terminal" : "pipe");
-  const { exitStatus, problem } = await queueRequest(followRun({ jobId: job.id, addresses: options, stop, input }));
+  const { exitStatus, problem } = await queueRequest(
+    followRun({ jobId: job.id, knownFrameworkId: frameworkId ?? "", addresses: options, stop, input }),
+  );
   if (stop.aborted) process.exit(Number(stop.reason));
   if (problem !== undefined) note(`${job.id}: ${cleanText(problem)}`);
   const hint = exitStatus === 0 || exitStatus === noExitStatus ? undefined : await projectHint(job, options.marathon);
