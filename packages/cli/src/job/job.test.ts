@@ -64,7 +64,7 @@ test("a job is shown with its schedules and runs, the newest first", () => {
 
 RUN  STATE      STARTED   DURATION  TASKS  HOST    LAST EXIT
 r2   running    60 s ago  -         1      node-b  -
-r3   failed     1 h ago   20 min    2      node-a  stopped on request
+r3   canceled   1 h ago   20 min    2      node-a  stopped on request
 r1   failed     1 h ago   10 min    2      node-a  Command exited with status 3
 r0   succeeded  1 h ago   30 s      1      node-a  Command exited with status 3
 `,

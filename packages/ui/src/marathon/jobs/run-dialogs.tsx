@@ -1,4 +1,4 @@
-import { Checkbox, NumberInput, TextInput } from "@mantine/core";
+import { NumberInput, TextInput } from "@mantine/core";
 import type { QueuedRun } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
@@ -107,7 +107,11 @@ export function RunCommandDialog({ close, app }: Pick<Props, "close"> & { readon
           onChange={(value) => set(key, value)}
         />
       ))}
-      {ranks > 1 && <Checkbox label={messages.independentTasks} checked={isArray} onChange={() => setIsArray(!isArray)} />}
+      {ranks > 1 && (
+        <label>
+          <input type="checkbox" checked={isArray} onChange={() => setIsArray(!isArray)} /> {messages.independentTasks}
+        </label>
+      )}
     </PlanDialog>
   );
 }
