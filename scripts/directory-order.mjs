@@ -128,6 +128,7 @@ export const directoryOrder = {
   containers: [
     "bare-line-feeds.ts",
     "deadline.ts",
+    "download-progress.ts",
     "launch-plan.ts",
     "shortage.ts",
     "cgroup/",

@@ -23,11 +23,13 @@ def lead():
         pipe = STATE / f"rank-{int(connection.makefile().readline())}"
         os.mkfifo(pipe)
         threading.Thread(target=lambda to, source: to.sendall(source.read_bytes()), args=(connection, pipe), daemon=True).start()
-    hosts = ",".join(["localhost", *(f"rank-{rank}" for rank in range(1, SIZE))])
+    # Unlike --host, a file also works if the host name is an address, as on a network.
+    hosts = STATE / "hosts"
+    hosts.write_text("localhost slots=1\n" + "".join(f"rank-{rank} slots=1\n" for rank in range(1, SIZE)))
     # The daemons check that the first word of the agent is a program on their machine, and must stay in the foreground.
     launcher = ["--mca", "plm_rsh_agent", f"env {shell}", "--mca", "plm_rsh_no_tree_spawn", "1", "--leave-session-attached"]
     # Each daemon resolves the directory to its own.
-    placement = ["--host", hosts, "--do-not-resolve", "--bind-to", "none", "--wdir", "/proc/self/cwd"]
+    placement = ["--default-hostfile", hosts, "--do-not-resolve", "--bind-to", "none", "--wdir", "/proc/self/cwd"]
     return subprocess.call(["mpirun", "--allow-run-as-root", "-n", str(SIZE), *launcher, *placement, *sys.argv[1:]])
 
 
@@ -50,6 +52,7 @@ def follow():
 STATE.mkdir()
 # The tasks have no memory in common, even on one machine.
 os.environ.setdefault("OMPI_MCA_btl", "self,tcp")
+os.environ.update(OMPI_MCA_orte_keep_fqdn_hostnames="1", SHELL="/bin/sh")
 if FIRST[0].startswith("127."):
     os.environ.update(OMPI_MCA_btl_tcp_if_include="lo", OMPI_MCA_oob_tcp_if_include="lo")
 sys.exit(lead() if RANK == 0 else follow())

@@ -13,13 +13,9 @@ const mpi = computePi(2, 20);
 await Promise.race([mpi, taskOf("mpi")]);
 console.log("\nSpark has given way to MPI:");
 await printShares();
-await mpi.finally(() => finishSpark());
+try { await mpi; } finally { await run("mesolite", "exec", await taskOf("driver"), "--", "touch", "done"); }
 await spark.exited;
 await run("mesolite", "ps", "--all", "slow-sum");
-
-async function finishSpark() {
-  await run("mesolite", "exec", await taskOf("driver"), "--", "touch", "done");
-}
 
 function lineOf(stream, text) {
   return new Promise((resolve) => {

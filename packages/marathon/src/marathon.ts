@@ -53,7 +53,7 @@ import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { readStoredRecords, type StoredRecords } from "./stored-records.ts";
 import { log, setTimer, Turn } from "./turn.ts";
-import { awaitMissingData } from "./volume-backups/recover-volumes.ts";
+import { awaitMissingData } from "./volume-operations/await-missing-data.ts";
 import { onBackupsChecked } from "./volume-backups/run-schedule.ts";
 import { confirmListed, reserveFromOffers } from "./volume-operations/reserve-volumes.ts";
 import { onTransferReported } from "./volume-operations/run-operations.ts";
@@ -138,6 +138,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       turn.state.instances.setMissingAgents(new Set(turn.state.missing.sinceMs.keys()));
       return turn.publish("missing_agents_changed", { missing: event.agents.length });
     case "backupsChecked":
+      awaitMissingData(turn);
       return onBackupsChecked(turn, event, startVolumeOperations);
     case "transferReported":
       return onTransferReported(turn, event);

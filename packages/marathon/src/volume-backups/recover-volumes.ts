@@ -2,15 +2,11 @@
 import type { VolumeOperationRequest } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
 import { errorResponseOf, type Refusal } from "../refusal.ts";
-import { hasFailed } from "../state/completions.ts";
-import { migrationsAbove } from "../state/due-migrations.ts";
 import { savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { operationOfVolume } from "../state/volume-operation-state.ts";
-import { usersOfVolume } from "../state/volume-users.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { wakeDependants } from "../versions/record-completion.ts";
 import { type CurrentVolume, currentVolumes } from "./current-volumes.ts";
 
 export type StartOperation = (
@@ -27,19 +23,6 @@ const maxStartsPerCheck = 10;
 
 export function isAvailable({ agents, missing, volumes }: MarathonState, { id, agent: { agentId } }: CurrentVolume): boolean {
   return agents.byId.has(agentId) && !missing.sinceMs.has(agentId) && !volumes.missing.has(id);
-}
-
-/** Keeps services from starting, and showing errors as "Running", while the data below their migrations is still missing. */
-export function awaitMissingData(turn: Turn): void {
-  const { state } = turn;
-  const { recovery, migrationsWithoutData: before } = state.backups;
-  const ids = recovery?.volumeIds && new Set(recovery.volumeIds);
-  const users = [...(recovery && state.config.backupRepository ? currentVolumes(state) : [])]
-    .filter((one) => (ids?.has(one.id) ?? true) && !isAvailable(state, one))
-    .flatMap(({ target, containerPath }) => (containerPath ? target : usersOfVolume(state, target).map(({ id }) => id)));
-  const migrations = users.length > 0 ? migrationsAbove(state.root, users).filter((app) => !hasFailed(state, app)) : [];
-  state.backups.migrationsWithoutData = migrations.map(({ id }) => id);
-  for (const id of before) if (!state.backups.migrationsWithoutData.includes(id)) wakeDependants(turn, id);
 }
 
 export function recoverVolumes(turn: Turn, start: StartOperation): void {

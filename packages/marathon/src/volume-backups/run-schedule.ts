@@ -8,7 +8,7 @@ import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { backupSettingsOf, type CurrentVolume, currentVolumes } from "./current-volumes.ts";
 import { setCatalog } from "./plan-backup.ts";
-import { awaitMissingData, isAvailable, recoverVolumes, type StartOperation } from "./recover-volumes.ts";
+import { isAvailable, recoverVolumes, type StartOperation } from "./recover-volumes.ts";
 
 /** All agents share the connection to the repository. Each agent runs one of these, which leaves room for the operations of users. */
 const maxConcurrent = 4;
@@ -39,7 +39,6 @@ export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: 
     if (backups.openedRepository !== config.backupRepository) turn.persist(storeKeys.openedRepository, config.backupRepository);
     backups.openedRepository = config.backupRepository;
   }
-  awaitMissingData(turn);
   if (!backups.all) return;
   const volumes = [...currentVolumes(state)];
   updateTimings(state, volumes);
