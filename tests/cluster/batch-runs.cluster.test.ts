@@ -1,5 +1,5 @@
 // The outputs and frameworks of `mesolite run`, on one agent.
-import { readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { json } from "../support/http.ts";
 import { repository, runProgram } from "../support/program.ts";
@@ -54,6 +54,23 @@ test("cp does not let one rank's file hide another's", async () => {
     output: expect.stringContaining("ranks 0 and 1 have different files"),
   });
   expect(await cli("cp", `${job}:result`, "-", "--rank=1")).toEqual({ status: 0, output: "1\n" });
+});
+
+test("cp keeps each rank's version of a file in a directory", async () => {
+  const script = "mkdir both; echo $MARATHON_JOB_RANK > both/own; echo x > both/same";
+  await cli("cp", `${jobIn((await cli("run", "--array=2", "--output=both", "sh", "-c", script)).output)}:both`, ".");
+  expect(readdirSync(`${scratch.path}/both`)).toEqual(["own", "own.rank1", "same"]);
+});
+
+test("a program behind a shell saves its checkpoint at the time limit, and a new upload resumes from it", async () => {
+  mkdirSync(`${scratch.path}/code`, { recursive: true });
+  writeFileSync(`${scratch.path}/code/train`, "trap 'sleep 1; echo saved > state; exit' TERM; sleep 60 & wait");
+  const options = ["--upload=code", "--output=state", "--time-limit=3s"];
+  const { status, output } = await cli("run", ...options, "sh", "-c", "sh train; echo next >> state");
+  expect([status, output]).toEqual([124, expect.stringContaining("--resume")]);
+  writeFileSync(`${scratch.path}/code/train`, "echo resumed >> state");
+  expect(await cli("job", "run", jobIn(output), "--resume", "--upload=code")).toMatchObject({ status: 0 });
+  expect((await cli("cp", `${jobIn(output)}:state`, "-")).output).toContain("saved\nresumed\nnext\n");
 });
 
 test("the framework of a run, its tasks and its credential end with the run", async () => {
