@@ -314,6 +314,8 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   readonly user?: string;
   readonly uris: readonly FetchUri[];
   readonly outputs?: OutputSpec;
+  /** See `RunInfo`. */
+  readonly stopsChildrenFirst?: true;
 }
 
 /** Returns all volumes of a container: those of the task's resources and those of its Docker settings. */

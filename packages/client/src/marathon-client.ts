@@ -247,9 +247,8 @@ export class MarathonClient {
     runs: (id: string, options?: CallOptions): Promise<readonly api.JobRun[]> => this.#get(`${jobPath(id)}/runs`, options),
     startRun: (
       id: string,
-      { onlyFailed, ...options }: CallOptions & { readonly onlyFailed?: boolean | undefined } = {},
-    ): Promise<WriteResult<api.JobRun>> =>
-      this.write("POST", `${jobPath(id)}/runs`, { ...options, query: { onlyFailed }, body: {} }),
+      { resume, ...options }: CallOptions & { readonly resume?: boolean | undefined } = {},
+    ): Promise<WriteResult<api.JobRun>> => this.write("POST", `${jobPath(id)}/runs`, { ...options, query: { resume }, body: {} }),
     /** Creates a one-off job and starts its run. Repeating the request fails with the code `alreadyExists`. */
     submit: (job: api.JobInput, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
       this.write("POST", "/v1/runs", { ...options, body: job }),

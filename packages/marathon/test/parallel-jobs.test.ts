@@ -468,7 +468,7 @@ describe("an array", () => {
       expect(ranks(c, "a")).toEqual(left);
     }
     expect(history(c, "a").failedFinishedRuns).toMatchObject([{ unfinishedRanks: [1], lastTask: { rank: 1 } }]);
-    const repeat = () => c.http("POST", "/v1/jobs/a/runs?onlyFailed=true").status;
+    const repeat = () => c.http("POST", "/v1/jobs/a/runs?resume=true").status;
     expect([repeat(), repeat()]).toEqual([201, 409]);
     c.advance(6_000);
     expect([ranks(c, "a"), uriOf()]).toEqual([[1], uri]);

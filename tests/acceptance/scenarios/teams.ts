@@ -81,8 +81,20 @@ export function teams(): void {
     const options = "--image postgres:debian --entrypoint sh --cpus 0.1 --array 3 --upload . --output out";
     const { output } = await on.laptop.attempt(asEtl(`cd batch; mesolite run ${options} -- convert.sh`));
     expect(output).toContain("2 of 3 ranks succeeded. Failed: 1.");
-    const [repeat, job] = /mesolite job run (\S+) --failed/.exec(output);
+    const [repeat, job] = /mesolite job run (\S+) --resume/.exec(output);
     expect(await on.laptop.run(asEtl(`cd batch; ${repeat}; mesolite cp ${job}:out .; cat out/*`))).toMatch(/out\n(kept\n){3}$/);
+  });
+
+  step("a program behind a shell saves its checkpoint, with and without an image", async () => {
+    on.laptop.write("train/train.sh", "trap 'sleep 1; echo saved > state; exit' TERM; sleep 600 & echo training; wait");
+    for (const command of ["-- sh", "--image postgres:debian --entrypoint sh --"]) {
+      const run = `mesolite run -d --cpus 0.1 --upload train --output state ${command} -c 'sh train.sh; rm state' 2> /dev/null`;
+      const job = (await on.laptop.run(asEtl(run))).trim();
+      await poll(() => on.laptop.run(asEtl(`mesolite logs ${job}`))).toContain("training");
+      await on.laptop.run(asEtl(`mesolite queue cancel ${job}`));
+      await poll(() => on.laptop.run(asEtl(`mesolite job ${job}`))).toContain("canceled");
+      expect(await on.laptop.run(asEtl(`mesolite cp ${job}:state -`))).toBe("saved\n");
+    }
   });
 
   step("the deployer runs Spark from its README", async () => {

@@ -117,6 +117,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context),
     ...outputsOf(given, context),
+    ...(given.run?.stops_children_first && { stopsChildrenFirst: true }),
   };
   return ok(withCopyImage(spec, given, context.around));
 }

@@ -138,9 +138,9 @@ export const jobOperations = {
     path: "/v1/jobs/{jobId}/runs",
     summary: "Start a run of a job",
     query: {
-      onlyFailed: boolean("Repeats only the ranks of an array that did not succeed in its last run. Mesolite only.").default(
-        false,
-      ),
+      resume: boolean(
+        "Continues the last run, which has not succeeded, from its outputs. An array repeats only its unfinished ranks. Mesolite only.",
+      ).default(false),
     },
     responses: { 201: returns(jobRunSchema, "The new run.") },
     errors: { 404: ["jobNotFound"], 409: ["conflict"], 422: ["runTooLarge"] },

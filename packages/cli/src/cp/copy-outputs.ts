@@ -12,6 +12,7 @@ import { saveEntries } from "./copy-container.ts";
 
 interface Options {
   readonly marathon: string;
+  readonly run?: string;
   readonly rank?: number | undefined;
 }
 
@@ -29,14 +30,19 @@ export async function copyOutputs(jobId: string, given: string, destination: str
   const job = await bestEffort(marathonAt(marathon).jobs.get(jobId, { embed: ["activeRuns", "history"] }));
   // The sandbox of a running task is newer than what its earlier attempts have stored.
   const isRunning = !job?.array && job?.activeRuns.some(({ tasks }) => tasks.some(({ completedAt }) => completedAt === null));
-  if (job && (isRunning || !job.run.outputs?.some((output) => isWithin(path, output) || isWithin(output, path)))) return false;
+  if (
+    job &&
+    options.run === undefined &&
+    (isRunning || !job.run.outputs?.some((output) => isWithin(path, output) || isWithin(output, path)))
+  )
+    return false;
   const listing = readArtifacts(marathon, outputsDirectory(jobId));
   // Any other name may be that of a task, which needs no Marathon.
   const { artifacts } = await (job ? listing : listing.catch(() => ({ artifacts: [] })));
   const all = artifacts.flatMap(({ path: stored }) =>
     [parseOutputsPath(stored) ?? []].flat().map((one) => ({ ...one, path: stored })),
   );
-  const runId = all.at(-1)?.runId;
+  const runId = options.run ?? all.at(-1)?.runId;
   const archives = all
     .filter((one) => one.runId === runId && one.rank === (options.rank ?? one.rank))
     .sort((a, b) => a.rank - b.rank);
@@ -45,7 +51,8 @@ export async function copyOutputs(jobId: string, given: string, destination: str
     const first = await entries.next();
     if (first.done) return false;
     if (job?.activeRuns.length) note(`${jobId} has not finished. These are the outputs that it has stored so far`);
-    else if (job && job.history.failureCount + job.history.successCount > 1) note(`these are the outputs of run ${runId}`);
+    else if (job && job.history.failureCount + job.history.successCount > 1)
+      note(`these are the outputs of run ${runId}, and of any run that has resumed it`);
     const saved = await saveEntries(startingWith(first.value, entries), destination, posix.basename(path), false);
     for await (const _ of entries); // A single file ends the copy, but another rank may have one of the same name.
     if (saved !== undefined) await print(`Downloaded ${saved}\n`);
@@ -59,11 +66,14 @@ function isWithin(path: string, parent: string): boolean {
   return parent === "." || path === parent || path.startsWith(`${parent}/`);
 }
 
+/** A file is kept in memory until it is known to differ from that of an earlier rank. */
+const maxComparedBytes = 64 * 1024 * 1024;
+
 /** Yields the entries below `path`, relative to its parent. */
 async function* entriesOf(archives: readonly Archive[], path: string, marathon: string): AsyncGenerator<TarEntry, void> {
   const { connection } = marathonAt(marathon, artifactTimeoutMs);
   const seen = new Map<string, { readonly rank: number; readonly digest: string }>();
-  let hasTop = false;
+  let [hasTop, hasRenamed] = [false, false];
   for (const archive of archives) {
     const { body } = await artifactRequest(archive.path, connection.open("GET", artifactRoute(archive.path)));
     for await (const entry of readTar(body)) {
@@ -74,14 +84,25 @@ async function* entriesOf(archives: readonly Archive[], path: string, marathon: 
       const hash = createHash("sha256").update(entry.target);
       const earlier = seen.get(entry.path);
       const content = hashed(entry.content, hash);
-      if (earlier) for await (const _ of content);
-      else yield { ...entry, content, path: path === "." ? `./${entry.path}` : top + entry.path.slice(path.length) };
-      const digest = hash.digest("hex");
-      if (!earlier) seen.set(entry.path, { rank: archive.rank, digest });
-      else if (earlier.digest !== digest)
+      const target = path === "." ? `./${entry.path}` : top + entry.path.slice(path.length);
+      if (!earlier) {
+        yield { ...entry, content, path: target };
+        seen.set(entry.path, { rank: archive.rank, digest: hash.digest("hex") });
+        continue;
+      }
+      const isWhole = entry.path === path;
+      const isCompared = isWhole || entry.size <= maxComparedBytes;
+      const kept: Uint8Array[] = [];
+      for await (const chunk of isCompared ? content : []) if (!isWhole) kept.push(Buffer.from(chunk));
+      if (isCompared && hash.digest("hex") === earlier.digest) continue;
+      const name = cleanText(bytesOf(entry.path).toString());
+      if (isWhole || entry.type === "directory")
         throw new Error(
-          `the ranks ${earlier.rank} and ${archive.rank} have different files named ${bytesOf(entry.path).toString()}. Download each with --rank`,
+          `the ranks ${earlier.rank} and ${archive.rank} have different files named ${name}. Download each with --rank`,
         );
+      if (!hasRenamed) note(`several ranks have a file such as ${name}. The further ones get the suffix .rankN`);
+      hasRenamed = true;
+      yield { ...entry, content: isCompared ? kept : content, path: `${target}.rank${archive.rank}` };
     }
   }
 }

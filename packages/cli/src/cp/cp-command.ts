@@ -19,7 +19,7 @@ import { saveDownload } from "../terminal/save-download.ts";
 import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
 import { copyOutputs } from "./copy-outputs.ts";
 
-type CpOptions = LogsOptions & CopyOptions;
+type CpOptions = LogsOptions & CopyOptions & { readonly run?: string };
 
 export function addCpCommand(program: Command): void {
   addAddresses(
@@ -32,6 +32,7 @@ export function addCpCommand(program: Command): void {
       )
       .argument("[destination]", "a local path, - for standard output, or NAME:PATH", ".")
       .option("-a, --archive", "keep the numeric owner and group of each file")
+      .option("--run <id>", "download the outputs of this run of a job, instead of the newest")
       .option("--rank <rank>", "copy to or from this rank of a parallel job", rankOf),
   )
     .addHelpText(
@@ -58,6 +59,7 @@ async function copy(source: string, destination: string, options: CpOptions): Pr
     return copyToContainer(source, requireRunning(await oneTask(to.name, options)), to.path, options);
   if (!from) throw new CommandError("Either the source or the destination must be NAME:PATH, such as /shop/web:/etc/hosts");
   if (await copyOutputs(from.name, from.path, destination, options)) return;
+  if (options.run !== undefined) throw new CommandError(`Run ${options.run} of ${from.name} has no stored output ${from.path}`);
   const task = await oneTask(from.name, options);
   if (!from.path.startsWith("/") && !options.archive) {
     try {

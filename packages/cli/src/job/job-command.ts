@@ -29,7 +29,8 @@ export function addJobCommand(program: Command): void {
   );
   command(job, "run <job>", "run a job now and wait for it to finish; the exit status is 1 if the run fails")
     .option("--no-wait", "exit as soon as the run has started")
-    .option("--failed", "repeat only the ranks of an array that did not succeed in its last run")
+    .option("--resume", "continue the last run from its outputs; an array repeats only the ranks that did not succeed")
+    .option("--upload <directory>", "first replace the directory that the job has uploaded")
     .action((id: string, options: RunJobOptions) => act(() => runJob(id, options)));
   command(job, "stop <job> [run]", "stop all active runs of a job, or one run").action(
     (id: string, run: string | undefined, options: Addresses) => act(() => stopRuns(id, run, options)),

@@ -3,7 +3,7 @@ import { spanText } from "@mesolite/base/span-text";
 import { machineName } from "@mesolite/client";
 import { cleanText } from "../terminal/print.ts";
 import { columns, hostHeader } from "../terminal/columns.ts";
-import { arraySummary, progressText } from "./array-summary.ts";
+import { runSummary, progressText } from "./run-summary.ts";
 import type { Job } from "./jobs-api.ts";
 
 /** Formats a table with one row for each job. */
@@ -55,7 +55,7 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
   ].map((row) => row.map(cleanText));
   const table = columns([["RUN", "STATE", "STARTED", "DURATION", "TASKS", hostHeader(), "LAST EXIT"], ...runs], width);
   const [last] = job.activeRuns.length > 0 ? [] : finishedRuns(job);
-  const summary = last && arraySummary(job, last.run);
+  const summary = last && runSummary(job, last.run);
   return [
     head,
     ...settingsLines(job),

@@ -8,7 +8,7 @@ import { print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import { CommandError } from "../report.ts";
-import { arraySummary } from "./array-summary.ts";
+import { runSummary } from "./run-summary.ts";
 import { findJob, jobRequest } from "./jobs-api.ts";
 
 const pollMs = 500;
@@ -19,17 +19,23 @@ const explainIntervalMs = 10_000;
 
 export interface RunJobOptions extends Addresses {
   readonly wait: boolean;
-  readonly failed?: true;
+  readonly resume?: true;
+  readonly upload?: string;
 }
 
 /**
  * Starts a run and waits until it finishes.
  * @throws CommandError if the run fails
  */
-export async function runJob(id: string, { wait, failed, ...addresses }: RunJobOptions): Promise<void> {
-  // An older Marathon, which has no arrays, would repeat all ranks.
-  if (failed && !(await findJob(addresses, id)).array) throw new CommandError(`--failed needs an array, and ${id} is not one`);
-  const { body: run } = await jobRequest(marathonAt(addresses.marathon).jobs.startRun(id, { onlyFailed: failed }));
+export async function runJob(id: string, { wait, resume, upload, ...addresses }: RunJobOptions): Promise<void> {
+  if (resume || upload !== undefined) {
+    const job = await findJob(addresses, id);
+    // An older Marathon, which has neither, would start from the beginning.
+    if (resume && !job.array && !job.run.outputs)
+      throw new CommandError(`--resume needs an array or a job with outputs, and ${id} is neither`);
+    if (upload !== undefined) await (await import("../run/local-files.ts")).replaceUpload(job, upload, addresses.marathon);
+  }
+  const { body: run } = await jobRequest(marathonAt(addresses.marathon).jobs.startRun(id, { resume }));
   await print(`Started run ${run.id} of ${id}\n`);
   if (wait) await withProgress("Waiting for the run to finish", () => waitForRun(id, run.id, addresses));
 }
@@ -39,7 +45,8 @@ async function waitForRun(id: string, runId: string, addresses: Addresses): Prom
   let explainAtMs = performance.now() + firstExplainMs;
   for (;;) {
     await sleep(pollMs);
-    const { history, parallelism } = await findJob(addresses, id);
+    const job = await findJob(addresses, id);
+    const { history } = job;
     const isThisRun = (one: FinishedJobRun): boolean => one.id === runId;
     const done = history.successfulFinishedRuns.find(isThisRun);
     if (done)
@@ -47,7 +54,7 @@ async function waitForRun(id: string, runId: string, addresses: Addresses): Prom
         `The run succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. Run "mesolite logs ${id}${done.rankTasks ? " --rank 0" : ""}" to see its output\n`,
       );
     const failed = history.failedFinishedRuns.find(isThisRun);
-    if (failed) throw new CommandError(arraySummary({ id, parallelism }, failed) ?? (await failureText(id, failed, addresses)));
+    if (failed) throw new CommandError((job.array && runSummary(job, failed)) ?? (await failureText(id, failed, addresses)));
     if (performance.now() < explainAtMs) continue;
     const cause = (await explained(id, addresses))?.causes.find(({ kind }) => kind !== "nothingToLaunch");
     if (cause && cause.kind !== reportedKind)

@@ -3,7 +3,7 @@ import type { JobRun, JobRunTask } from "@mesolite/api";
 import { ClientError, machineName, type MarathonClient } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
-import { arraySummary, progressText } from "../job/array-summary.ts";
+import { runSummary, progressText } from "../job/run-summary.ts";
 import type { Job } from "../job/jobs-api.ts";
 import { logFile, LogProblem } from "../logs/log-file.ts";
 import { logOutput } from "../logs/log-output.ts";
@@ -139,7 +139,7 @@ function progressOf(job: Job, runId: string): Progress {
   return {
     id: run.id,
     tasks,
-    result: { exitStatus, problem: [problem, arraySummary(job, run)].filter(Boolean).join(". ") || undefined },
+    result: { exitStatus, problem: [problem, runSummary(job, run)].filter(Boolean).join(". ") || undefined },
   };
 }
 

@@ -7,6 +7,7 @@ import { isDrivePath, linuxMode } from "@mesolite/net/archive";
 import { artifactTimeoutMs, failOnFile, filesText, readArtifacts } from "../artifact/artifacts-api.ts";
 import { putArtifacts } from "../artifact/put-artifacts.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
+import type { Job } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError } from "../report.ts";
 import { cleanText } from "../terminal/print.ts";
@@ -38,7 +39,7 @@ export async function withLocalFiles(job: JobInput, marathon: string, directory?
   if (uploads.size === 0 && directory === undefined) return job;
   await removeUnusedUploads(root, marathon);
   if (directory !== undefined) {
-    const path = `${root}/${segments.at(-1)}/${segments.at(-1)}.tar`;
+    const path = archivePathOf(job.id);
     await uploadDirectory(directory, path, marathon).catch(failOnFile);
     artifacts.unshift({ uri: `artifact://${path}`, cache: true });
   }
@@ -47,6 +48,19 @@ export async function withLocalFiles(job: JobInput, marathon: string, directory?
     await putArtifacts(isAbsolute(file) ? file : `./${file}`, path, marathon);
   }
   return { ...job, run: { ...job.run, artifacts } };
+}
+
+function archivePathOf(jobId: string): string {
+  return `/${jobId.replaceAll(".", "/")}`.replace(/[^/]+$/, "run-uploads/$&/$&.tar");
+}
+
+/** @throws CommandError */
+export async function replaceUpload({ id, run, activeRuns }: Job, directory: string, marathon: string): Promise<void> {
+  const path = archivePathOf(id);
+  if (!run.artifacts.some(({ uri }) => uri === `artifact://${path}`))
+    throw new CommandError(`${id} was not started with --upload`);
+  if (activeRuns.length > 0) throw new CommandError(`${id} has an active run, which still uses its files`);
+  await uploadDirectory(directory, path, marathon).catch(failOnFile);
 }
 
 const maxNamed = 5;

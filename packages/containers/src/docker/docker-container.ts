@@ -28,6 +28,7 @@ export interface DockerContainer {
   phase: "launching" | "running" | "ended";
   /** The signal for a graceful stop. The image may specify one other than SIGTERM. */
   stopSignal: string;
+  readonly stopsChildrenFirst: boolean;
   /**
    * "own" means a separate network namespace, which may have no addresses. The value is "unknown" until the container has been
    * inspected.
@@ -49,7 +50,7 @@ export interface DockerContainer {
 }
 
 export function newDockerContainer(
-  spec: Pick<ContainerSpec, "containerId" | "sandboxDir" | "command" | "cpus" | "cpuLimit" | "memMiB">,
+  spec: Pick<ContainerSpec, "containerId" | "sandboxDir" | "command" | "cpus" | "cpuLimit" | "memMiB" | "stopsChildrenFirst">,
   parent?: DockerContainer,
   name = dockerContainerName(spec.containerId),
 ): DockerContainer {
@@ -68,6 +69,7 @@ export function newDockerContainer(
     memMiB,
     phase: "launching",
     stopSignal: "SIGTERM",
+    stopsChildrenFirst: spec.stopsChildrenFirst === true,
     network: "unknown",
     addresses: [],
     plannedAddresses: [],

@@ -69,6 +69,7 @@ import { engineStorage } from "./engine-storage.ts";
 import { RemoveLater } from "./remove-later.ts";
 import { parsePullConfig, readHomeConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
+import { prepareStop } from "./stop-signal.ts";
 import { releaseSubPaths } from "./sub-path-mounts.ts";
 import { VolumeSeeder } from "./volume-seeder.ts";
 import type { ResumeTarget } from "../pause-watchdog/pause-watchdog.ts";
@@ -290,7 +291,7 @@ export class DockerContainerizer implements Containerizer {
 
   async #sendSignal(container: DockerContainer, signal: ContainerSignal): Promise<void> {
     try {
-      await signalContainer(this.#engine, container.engineId, signal === "SIGTERM" ? container.stopSignal : signal);
+      await signalContainer(this.#engine, container.engineId, signal === "SIGTERM" ? await prepareStop(container) : signal);
     } catch (error) {
       if (!isGoneOrExited(error))
         this.#options.log(`cannot send ${signal} to Docker container ${container.name}: ${errorMessage(error)}`);

@@ -344,19 +344,22 @@ export const createRun: Write = (turn, [id = ""], { principal, query }) =>
       return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
     const size = checkRunSize(turn.state, job);
     if (typeof size === "object") return tooLarge(turn, job, size);
-    const repeated = flag(query, "onlyFailed") ? repetitionOf(turn.state, job) : {};
-    if (typeof repeated === "string") return conflict("conflict", `Job '${id}' has no ranks to repeat, because ${repeated}`);
+    const repeated = flag(query, "resume") ? repetitionOf(turn.state, job) : {};
+    if (typeof repeated === "string") return conflict("conflict", `Job '${id}' cannot be resumed, because ${repeated}`);
     return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal, ...repeated })), 201);
   });
 
 /** Returns the state with which a run continues the last one, or why it cannot. */
 function repetitionOf({ jobs }: MarathonState, job: Job): Pick<JobRun, "repeats" | "finishedRanks"> | string {
-  if (!job.array) return "it is not an array";
+  if (!job.array && !job.run.outputs?.length) return "it is not an array, and has no outputs";
   if (jobs.runs.countOf(job.id) > 0) return "a run is still active";
   const { failed, lastSuccessAtMs = -Infinity } = historyOf(jobs, job.id);
   const [last] = failed;
-  if (!last?.unfinishedRanks?.length || last.finishedAtMs < lastSuccessAtMs) return "none has failed in its last run";
-  return { repeats: last.repeats ?? last.id, finishedRanks: otherRanks(job, last.unfinishedRanks) };
+  if (!last || last.unfinishedRanks?.length === 0 || last.finishedAtMs < lastSuccessAtMs) return "its last run has not failed";
+  return {
+    repeats: last.repeats ?? last.id,
+    ...(job.array && last.unfinishedRanks && { finishedRanks: otherRanks(job, last.unfinishedRanks) }),
+  };
 }
 
 /** Whether a new run of the job is too large for the agents that Marathon knows, or Marathon does not know their sizes. */

@@ -48,6 +48,7 @@ function runInfoOf(state: MarathonState, { run, spec }: ActiveRun, rank: number)
   return {
     workdir,
     starts_in_sandbox: startInSandbox,
+    stops_children_first: outputs.length > 0 || run.isOneOff,
     registers_framework: framework && isInOwnRole && !forbiddenFramework(state, job),
     ...(outputs.length > 0 && {
       outputs,

@@ -34,8 +34,18 @@ export function newHistory(jobId: string): JobHistory {
 export function withFinished(history: JobHistory, run: JobRun, isSuccess: boolean, nowMs: number): JobHistory {
   const { id, createdAtMs, due, ends, taskCount } = run;
   const tasks = recentTasks(run.tasks, hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks / 2);
-  const arrayResult = run.job.array && { repeats: run.repeats, unfinishedRanks: otherRanks(run.job, run.finishedRanks) };
-  const finished: FinishedRun = { id, createdAtMs, due, ends, tasks, taskCount, finishedAtMs: nowMs, ...arrayResult };
+  const arrayResult = run.job.array && { unfinishedRanks: otherRanks(run.job, run.finishedRanks) };
+  const finished: FinishedRun = {
+    id,
+    createdAtMs,
+    due,
+    ends,
+    tasks,
+    taskCount,
+    finishedAtMs: nowMs,
+    ...(run.repeats && { repeats: run.repeats }),
+    ...arrayResult,
+  };
   const add = (runs: readonly FinishedRun[]): FinishedRun[] => [finished, ...runs].slice(0, maxStoredRuns);
   return isSuccess
     ? { ...history, successCount: history.successCount + 1, lastSuccessAtMs: nowMs, successful: add(history.successful) }

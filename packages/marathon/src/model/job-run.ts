@@ -32,7 +32,7 @@ export interface JobRun {
   readonly failures?: Readonly<Record<number, number>>;
   /** The ranks of an array that have failed for good. */
   readonly abandonedRanks?: readonly number[];
-  /** The first run of the array whose unfinished ranks this one repeats. They keep their outputs together. */
+  /** The first of the runs that this one resumes. They keep their outputs together. */
   readonly repeats?: string;
 }
 

@@ -246,9 +246,11 @@ export interface RunInfo {
   readonly requires_outputs?: boolean | undefined;
   readonly restores_outputs?: boolean | undefined;
   readonly registers_framework?: boolean | undefined;
+  readonly stops_children_first?: boolean | undefined;
 }
 
 export function writeRunInfo(w: Writer, m: RunInfo): void {
+  if (m.stops_children_first !== undefined) w.bool(64, m.stops_children_first);
   if (m.registers_framework !== undefined) w.bool(56, m.registers_framework);
   if (m.restores_outputs !== undefined) w.bool(48, m.restores_outputs);
   if (m.requires_outputs !== undefined) w.bool(40, m.requires_outputs);
@@ -289,6 +291,9 @@ export function readRunInfo(r: Reader, into?: RunInfo): RunInfo {
       case 56:
         m.registers_framework = r.bool();
         break;
+      case 64:
+        m.stops_children_first = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -327,6 +332,10 @@ export function textRunInfo(m: RunInfo): string {
     text += comma + '"registers_framework":' + jsonPlain(m.registers_framework);
     comma = ",";
   }
+  if (m.stops_children_first !== undefined) {
+    text += comma + '"stops_children_first":' + jsonPlain(m.stops_children_first);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
@@ -338,6 +347,7 @@ export const RunInfo: MessageCodec<RunInfo> = /* @__PURE__ */ messageCodec<RunIn
   ["requires_outputs", 5, "optional", "bool"],
   ["restores_outputs", 6, "optional", "bool"],
   ["registers_framework", 7, "optional", "bool"],
+  ["stops_children_first", 8, "optional", "bool"],
 ]);
 
 /** mesos.v1.TaskGroupInfo */

@@ -13,6 +13,7 @@ export interface ProcessContainer {
   /** Whether the container is "held": it has no command, and therefore no process of its own. */
   readonly isHeld: boolean;
   readonly hasTerminal: boolean;
+  readonly stopsChildrenFirst: boolean;
   /** Directories that are read-only for the container's processes. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
@@ -56,6 +57,7 @@ export function newProcessContainer(spec: ContainerSpec, launch: string): Proces
     parent: spec.parent,
     isHeld: spec.command.kind === "none",
     hasTerminal: spec.terminal !== undefined,
+    stopsChildrenFirst: spec.stopsChildrenFirst === true && spec.terminal === undefined,
     readOnly: readOnlyDirectories(spec.volumes),
     linux: spec.linux,
     plan: undefined,

@@ -40,6 +40,7 @@ import { openProcessSession } from "../../sessions/process-session.ts";
 import { openProcessTerminal } from "../../sessions/process-terminal.ts";
 import type { Session, TerminalInput } from "../../sessions/session.ts";
 import { networkOfPlan } from "../apply-plan.ts";
+import { stopChildren } from "../stop-children.ts";
 import { contextIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "../container-files.ts";
 import { changeDeviceAccess } from "../change-device-access.ts";
@@ -194,9 +195,17 @@ export class ProcessContainerizer implements Containerizer {
     while (container.phase === "launching" && this.#containers.has(container)) await sleep(5);
     if (container.phase !== "running") return;
     await Promise.all([...(container.nested ?? [])].map((one) => this.kill(one.containerId, signal)));
+    if (signal === "SIGTERM" && container.stopsChildrenFirst)
+      return void this.#stopChildrenFirst(container).catch((error: Error) => this.#monitor.logFailure(container, error.message));
     if (!container.isHeld) return signalMembers(container, signal, this.#options.cgroups);
     container.killedWith = signal;
     this.#endHeld(container);
+  }
+
+  async #stopChildrenFirst(container: ProcessContainer): Promise<void> {
+    const suspended = await stopChildren(({ parent }) => parent === container.pid);
+    if (container.phase === "running") await signalMembers(container, "SIGTERM", this.#options.cgroups);
+    if (suspended !== undefined) signalProcess(suspended, "SIGCONT");
   }
 
   async signal(containerId: string, signal: number): Promise<Result<undefined>> {

@@ -21,8 +21,9 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
   const stop = useAction(() => Promise.all(job.activeRuns.map(({ id }) => stopRun(job.id, id))));
   const [chosenId, choose] = useState<string>();
   const rows = runRows(job);
-  const repeat = useAction(() => marathon.jobs.startRun(job.id, { onlyFailed: true }));
+  const repeat = useAction(() => marathon.jobs.startRun(job.id, { resume: true }));
   const unfinished = rows[0]?.unfinishedRanks?.length ?? 0;
+  const hasCheckpoint = job.run.outputs && ["failed", "canceled"].includes(rows[0]?.state ?? "");
   const ranked = rows.filter(({ rankTasks }) => rankTasks?.length);
   const shown = ranked.find(({ id }) => id === chosenId) ?? ranked[0];
   return (
@@ -31,9 +32,9 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
         <h2 className="apart">{messages.runs}</h2>
         <span className="push" />
         {job.activeRuns.length > 0 && <StopButton stop={stop} />}
-        {unfinished > 0 && (
+        {(unfinished > 0 || hasCheckpoint) && (
           <Button className="writes" isSmall isPending={repeat.isPending} onClick={() => repeat.run(false)}>
-            {messages.repeatFailed(unfinished)}
+            {unfinished > 0 ? messages.repeatFailed(unfinished) : messages.resumeRun}
           </Button>
         )}
       </div>

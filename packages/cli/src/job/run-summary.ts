@@ -10,14 +10,14 @@ export function progressText(
   return `${running} running, ${waiting > 0 ? `${waiting} waiting, ` : ""}${failed > 0 ? `${failed} failed, ` : ""}${succeeded} of ${total} done`;
 }
 
-/** Returns the result of an array with the commands that follow from it, or undefined for any other run. */
-export function arraySummary({ id, parallelism = 1 }: Pick<Job, "id" | "parallelism">, run: FinishedJobRun): string | undefined {
+/** Returns the result of an array with the commands that follow from it, or how to resume another stopped run. */
+export function runSummary({ id, parallelism = 1, run: { outputs } }: Job, run: FinishedJobRun): string | undefined {
   const { unfinishedRanks: ranks, lastTask, reason } = run;
-  if (!ranks) return undefined;
+  if (!ranks) return reason && outputs && `To continue from its outputs, run "mesolite job run ${id} --resume"`;
   const succeeded = `${parallelism - ranks.length} of ${parallelism} ranks succeeded`;
   if (ranks.length === 0) return succeeded;
   const example = lastTask?.rank !== undefined && ranks.includes(lastTask.rank) ? lastTask.rank : ranks[0];
-  return `${succeeded}. ${reason ? "Not finished" : "Failed"}: ${rangesText(ranks)}. See "mesolite logs ${id} --rank ${example}", and repeat only these with "mesolite job run ${id} --failed"`;
+  return `${succeeded}. ${reason ? "Not finished" : "Failed"}: ${rangesText(ranks)}. See "mesolite logs ${id} --rank ${example}", and repeat only these with "mesolite job run ${id} --resume"`;
 }
 
 function rangesText(ranks: readonly number[]): string {
