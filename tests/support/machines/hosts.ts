@@ -62,7 +62,7 @@ export function addHosts(ips: readonly string[]): Hosts {
         moveBehindNat: (ports) => {
           const all = Array.from({ length: 254 }, (_, i) => address.replace(/\d+$/, `${i + 1}`));
           const translations = all.map((one) => `${publicAddressOf(one)} : ${one}`);
-          const router = `ip addr add ${address}/24 dev br0; ip link set br0 address ${mac}
+          const router = `ip addr replace ${address}/24 dev br0; ip link set br0 address ${mac}
             ip link set h${index} nomaster; ip addr add 198.51.100.1/24 dev h${index}; echo 1 > /proc/sys/net/ipv4/ip_forward
             nft 'table ip router {
               chain public { type nat hook prerouting priority dstnat; tcp dport { ${ports.join()} } dnat to ip daddr map { ${translations.join()} }; }
