@@ -75,8 +75,14 @@ export function teams(): void {
 
   step("an array in an image reads uploaded files, and its results are kept although one rank fails", async () => {
     const script =
-      "mkdir -p out; cat word > out/$MARATHON_JOB_RANK; [ ! -e .env ] && [ $MARATHON_JOB_RANK != 1 -o -e out/tried ] || ! : > out/tried";
-    for (const [path, text] of Object.entries({ word: "kept\n", ".env": "", ".gitignore": ".env", "convert.sh": script }))
+      "cat word > out/$MARATHON_JOB_RANK; [ ! -e .env ] && [ $MARATHON_JOB_RANK != 1 -o -e out/tried ] || ! : > out/tried";
+    for (const [path, text] of Object.entries({
+      word: "kept\n",
+      ".env": "",
+      "out/.keep": "",
+      ".gitignore": ".env",
+      "convert.sh": script,
+    }))
       on.laptop.write(`batch/${path}`, text);
     const options = "--image postgres:debian --entrypoint sh --cpus 0.1 --array 3 --upload . --output out";
     const { output } = await on.laptop.attempt(asEtl(`cd batch; mesolite run ${options} -- convert.sh`));
@@ -88,7 +94,7 @@ export function teams(): void {
   step("a program behind a shell saves its checkpoint, with and without an image", async () => {
     on.laptop.write("train/train.sh", "trap 'sleep 1; echo saved > state; exit' TERM; sleep 600 & echo training; wait");
     for (const command of ["-- sh", "--image postgres:debian --entrypoint sh --"]) {
-      const run = `mesolite run -d --cpus 0.1 --upload train --output state ${command} -c 'sh train.sh; rm state' 2> /dev/null`;
+      const run = `mesolite run -d --cpus 0.1 --upload train --output state ${command} -c 'sh train.sh; : > state' 2> /dev/null`;
       const job = (await on.laptop.run(asEtl(run))).trim();
       await poll(() => on.laptop.run(asEtl(`mesolite logs ${job}`))).toContain("training");
       await on.laptop.run(asEtl(`mesolite queue cancel ${job}`));
