@@ -42,7 +42,7 @@ const { output } = await build.write({
       // The group also takes the modules that these import: the contexts file, output and error reporting.
       {
         name: "cli-base",
-        test: /cli\/src\/(contexts\/(select|machine)-context|daemon\/require-linux)\.ts|member-server\/src\/machine\/layout\.ts/,
+        test: /cli\/src\/(contexts\/(select|machine)-context|daemon\/require-linux|logs\/note)\.ts|member-server\/src\/machine\/layout\.ts/,
       },
       // Every command that contacts a cluster loads these clients together.
       { name: "client", test: /packages\/client\/src\/(machine-names|mesos-client|node-transport)\.ts/ },

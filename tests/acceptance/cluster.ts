@@ -91,8 +91,8 @@ export const setUpPublic = (name: Name, words: string): Promise<string> =>
   on[name].setUp(isBehindNat ? `${words} --public-address ${addressOf(name)}` : words);
 
 /** Declares a test that changes the cluster. After a failure, the remaining steps of the file fail immediately. */
-export function step(title: string, run: () => Promise<void>): void {
-  test(title, async ({ onTestFailed }) => {
+export function step(title: string, run: () => Promise<void>, timeout?: number): void {
+  test(title, timeout ? { timeout } : {}, async ({ onTestFailed }) => {
     if (failedStep !== undefined) throw new Error(`Not run, because this step failed: ${failedStep}`);
     onTestFailed(async () => {
       console.log(machines?.logTails());
@@ -108,6 +108,8 @@ export function step(title: string, run: () => Promise<void>): void {
 export async function provision(machine: TestMachine, commit?: string): Promise<void> {
   await machine.install(commit);
   await enableFirewall(machine, userRange);
+  // The guide of the earlier releases also had this rule.
+  if (commit) await machine.run(`ufw allow from ${machine.ip.replace(/\d+$/, "0/26")} to any port 1024:65535 proto tcp`);
   await startServices(machine);
   importImages(machine.pathOf("/run/docker.sock"));
 }

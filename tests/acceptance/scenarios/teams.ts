@@ -20,12 +20,14 @@ import { expectServed } from "../web.ts";
 
 /** A short job finishes before the JVM's optimizations pay off. */
 const quickJvm = "-XX:TieredStopAtLevel=1";
+/** The driver downloads and starts Spark, and only then the executors do the same. */
+const sparkStartMs = 4 * waitMs;
 const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl\n${lines}`;
 
 /** Writes an example, and runs the last block of its README. */
 async function followReadme(example: string): Promise<string> {
   const readme = await on.laptop.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
-  return on.laptop.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
+  return on.laptop.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), sparkStartMs);
 }
 
 /** Adds the team `data` with the deployer `etl`, and leaves no task of it. */
@@ -103,41 +105,49 @@ export function teams(): void {
     }
   });
 
-  step("the deployer runs Spark from its README", async () => {
-    installSpark(); // Replaces the README's first block, because the laptop has no internet access.
-    expect(await followReadme("spark")).toContain("148933 primes below 2000000, counted by 3 executors");
-  });
+  step(
+    "the deployer runs Spark from its README",
+    async () => {
+      installSpark(); // Replaces the README's first block, because the laptop has no internet access.
+      expect(await followReadme("spark")).toContain("148933 primes below 2000000, counted by 3 executors");
+    },
+    sparkStartMs + waitMs,
+  );
 
-  step("a Spark job and a new file survive a power cut of the leading master", async () => {
-    const name = (await status()).masterLeader as Name;
-    const leader = on[name];
-    const jvm = `--driver-java-options ${quickJvm} -c spark.executor.extraJavaOptions=${quickJvm}`;
-    const etl = (words: string): Promise<string> => on.laptop.run(asEtl(`mesolite ${words}`));
-    await on.laptop.run(asEtl("mesolite example together"));
-    const job = (
-      await on.laptop.run(
-        asEtl(
-          `cd together; spark/submit --detach --constraint machine:UNLIKE:${name} ${jvm} -c spark.executor.cores=3 -c spark.cores.max=9 slow-sum.py 2> /dev/null`,
-        ),
-      )
-    ).trim();
-    await poll(() => etl(`logs ${job}`)).toContain("slow-sum has started");
-    expect(await etl(`explain ${job}`)).toContain("slow-sum");
-    const forward = on.laptop.start(asEtl(`exec mesolite port-forward ${job} 4040`));
-    await poll(() => on.laptop.run("curl -fsS 127.0.0.1:4040/api/v1/applications")).toContain("slow-sum");
-    await forward.stop();
-    await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));
-    await leader.powerOff();
-    await poll(() => etl("artifact get /data/note -")).toBe("acknowledged\n");
-    await poll(() => etl(`exec ${job} -- touch done`)).toBe("");
-    await expect.poll(() => etl(`job ${job}`), { interval: 2_000, timeout: 2 * waitMs }).toMatch(/succeeded|failed/);
-    expect(await etl(`logs ${job}`)).toContain("the sum is 19900\n");
-    await poll(() => runningTasks("slow-sum")).toEqual([]);
+  step(
+    "a Spark job and a new file survive a power cut of the leading master",
+    async () => {
+      const name = (await status()).masterLeader as Name;
+      const leader = on[name];
+      const jvm = `--driver-java-options ${quickJvm} -c spark.executor.extraJavaOptions=${quickJvm}`;
+      const etl = (words: string): Promise<string> => on.laptop.run(asEtl(`mesolite ${words}`));
+      await on.laptop.run(asEtl("mesolite example together"));
+      const job = (
+        await on.laptop.run(
+          asEtl(
+            `cd together; spark/submit --detach --constraint machine:UNLIKE:${name} ${jvm} -c spark.executor.cores=3 -c spark.cores.max=9 slow-sum.py 2> /dev/null`,
+          ),
+        )
+      ).trim();
+      await expect.poll(() => etl(`logs ${job}`), { interval: 3_000, timeout: sparkStartMs }).toContain("slow-sum has started");
+      expect(await etl(`explain ${job}`)).toContain("slow-sum");
+      const forward = on.laptop.start(asEtl(`exec mesolite port-forward ${job} 4040`));
+      await poll(() => on.laptop.run("curl -fsS 127.0.0.1:4040/api/v1/applications")).toContain("slow-sum");
+      await forward.stop();
+      await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));
+      await leader.powerOff();
+      await poll(() => etl("artifact get /data/note -")).toBe("acknowledged\n");
+      await poll(() => etl(`exec ${job} -- touch done`)).toBe("");
+      await expect.poll(() => etl(`job ${job}`), { interval: 2_000, timeout: 2 * waitMs }).toMatch(/succeeded|failed/);
+      expect(await etl(`logs ${job}`)).toContain("the sum is 19900\n");
+      await poll(() => runningTasks("slow-sum")).toEqual([]);
 
-    await powerOn(leader);
-    await leader.setUp("join");
-    await expectMembers(["a", "b", "c"]);
-    await expectServed("a", "a", "b", "c");
-    await expectEveryRow();
-  });
+      await powerOn(leader);
+      await leader.setUp("join");
+      await expectMembers(["a", "b", "c"]);
+      await expectServed("a", "a", "b", "c");
+      await expectEveryRow();
+    },
+    2 * sparkStartMs,
+  );
 }

@@ -4,7 +4,8 @@ import type { Task } from "../cluster/task.ts";
 import { CredentialsError } from "../report.ts";
 import type { Target } from "./find-tasks.ts";
 import { LogProblem } from "./log-file.ts";
-import { endText, note } from "./note.ts";
+import { endText } from "./end-text.ts";
+import { note } from "./note.ts";
 import { closeTask, type LogChoice, type OpenedTask, openTask, printNewOutput } from "./task-logs.ts";
 import { pollMs, type Timeline } from "./timeline.ts";
 

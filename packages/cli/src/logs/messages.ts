@@ -1,7 +1,7 @@
 import { machineName } from "@mesolite/client";
 import { lastEnded, shortId, type Task } from "../cluster/task.ts";
 import type { Target } from "./find-tasks.ts";
-import { endText } from "./note.ts";
+import { endText } from "./end-text.ts";
 import type { LogChoice } from "./task-logs.ts";
 
 /** Explains why the target has no task with the `wanted` rank. */
