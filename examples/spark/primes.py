@@ -21,7 +21,7 @@ def count(start, end):
 settings = {
     "spark.log.level": "WARN",
     "spark.scheduler.minRegisteredResourcesRatio": "1",
-    "spark.scheduler.maxRegisteredResourcesWaitingTime": "3min",
+    "spark.scheduler.maxRegisteredResourcesWaitingTime": "6min",
 }
 spark = SparkSession.builder.appName("primes").config(map=settings).getOrCreate()
 edges = [2 + (limit - 2) * i // slices for i in range(slices + 1)]
