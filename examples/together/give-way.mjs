@@ -13,7 +13,11 @@ const mpi = computePi(2, 20);
 await Promise.race([mpi, taskOf("mpi")]);
 console.log("\nSpark has given way to MPI:");
 await printShares();
-try { await mpi; } finally { await run("mesolite", "exec", await taskOf("driver"), "--", "touch", "done"); }
+try {
+  await mpi;
+} finally {
+  await run("mesolite", "exec", await taskOf("driver"), "--", "touch", "done");
+}
 await spark.exited;
 await run("mesolite", "ps", "--all", "slow-sum");
 

@@ -18,4 +18,3 @@ export function awaitMissingData(turn: Turn): void {
   state.backups.migrationsWithoutData = migrations.map(({ id }) => id);
   for (const id of before) if (!state.backups.migrationsWithoutData.includes(id)) wakeDependants(turn, id);
 }
-
