@@ -37,7 +37,7 @@ interface Entry extends Measured {
   readonly external: ExternalStorage | undefined;
   /** The part of `usedBytes` that is in the external storage. */
   readonly externalBytes?: number | undefined;
-  /** What the volume may hold, if an earlier container has left it above its limit. */
+  /** The effective size limit, if an earlier container has left the volume above its configured limit. */
   readonly inheritedBytes?: number | undefined;
 }
 
