@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { type ContainerUsage, type ContainerVolume, formatBytes, type Limitation } from "@mesolite/base";
 import { DuShell } from "./du-shell.ts";
 import { afterMeasuring, firstDueMs, type Lane, type Measured, nextBatch } from "./measuring.ts";
+import { settledSizes } from "./settled-sizes.ts";
 
 export interface DiskWatchOptions {
   /** `--container_disk_watch_interval` */
@@ -173,14 +174,22 @@ export class DiskWatch {
 
   async #measure(batch: readonly Entry[], lane: Lane): Promise<void> {
     const startedMs = performance.now();
-    const sizes = await this.#lanes[lane].measure(batch.map(({ directory }) => directory));
-    const shareMs = (performance.now() - startedMs) / batch.length;
+    const limited = new Set(batch.flatMap(({ directory, limitBytes }) => (limitBytes === undefined ? [] : directory)));
+    let walked: readonly string[] = [];
+    const sizes = await settledSizes.measure(
+      batch.map(({ directory }) => directory),
+      (path) => limited.has(path),
+      (paths) => this.#lanes[lane].measure((walked = paths)),
+    );
+    const shareMs = (performance.now() - startedMs) / walked.length;
     for (const one of batch) {
       const beganMs = performance.now();
       const externalBytes = await one.external?.bytes().catch(() => 0);
       const nowMs = performance.now();
       const usedBytes = (sizes.get(one.directory) ?? 0) + (externalBytes ?? 0);
-      this.#record({ ...one, externalBytes }, usedBytes, { startedMs, nowMs, costMs: shareMs + nowMs - beganMs });
+      const externalMs = nowMs - beganMs;
+      const costMs = walked.includes(one.directory) ? shareMs + externalMs : Math.max(one.costMs, externalMs);
+      this.#record({ ...one, externalBytes }, usedBytes, { startedMs, nowMs, costMs });
     }
   }
 

@@ -1,6 +1,7 @@
 /** Measures persistent volumes on request, whether or not a container uses them. */
 import { stat } from "node:fs/promises";
 import { DuShell } from "./du-shell.ts";
+import { settledSizes } from "./settled-sizes.ts";
 
 interface Measurement {
   readonly size: number | "missing" | undefined;
@@ -35,7 +36,7 @@ export class VolumeMeter {
       if (this.#inProgress.has(path)) continue;
       this.#inProgress.set(
         path,
-        this.#update(path, pauseMs).finally(() => this.#inProgress.delete(path)),
+        this.#update(path, isFresh, pauseMs).finally(() => this.#inProgress.delete(path)),
       );
     }
     let timer: NodeJS.Timeout | undefined;
@@ -51,12 +52,18 @@ export class VolumeMeter {
     for (const lane of this.#lanes) lane.close();
   }
 
-  async #update(path: string, pauseMs: (costMs: number) => number): Promise<void> {
+  async #update(path: string, isFresh: boolean, pauseMs: (costMs: number) => number): Promise<void> {
     if (await isMissing(path)) return void this.#measured.set(path, { size: "missing", atMs: 0, costMs: 0 });
     if (this.#measured.get(path)?.size === "missing") this.#measured.delete(path);
     const { atMs = -Infinity, costMs = 0 } = this.#measured.get(path) ?? {};
-    if (performance.now() >= atMs + pauseMs(costMs))
-      this.#measured.set(path, await this.#lanes[costMs < cheapMs ? 0 : 1].measure(path));
+    if (performance.now() < atMs + pauseMs(costMs)) return;
+    let walked: Measurement | undefined;
+    const walk = async (): Promise<ReadonlyMap<string, number>> => {
+      walked = await this.#lanes[costMs < cheapMs ? 0 : 1].measure(path);
+      return new Map(typeof walked.size === "number" ? [[path, walked.size]] : []);
+    };
+    const sizes = await settledSizes.measure([path], () => isFresh, walk);
+    this.#measured.set(path, walked ?? { size: sizes.get(path), atMs, costMs });
   }
 }
 
