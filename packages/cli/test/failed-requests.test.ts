@@ -110,7 +110,9 @@ test.each([
   }
   const normal = await run(line, !succeeds);
   expect({ ...normal, output }).toMatchObject({ isSuccess: succeeds, writes: [expect.anything()] });
-  const dryRuns = ({ requests }: typeof normal): string => requests.filter((one) => one.includes("dryRun")).join();
+  // A dry run whose connection was reset is sent again, so only the answered ones count.
+  const dryRuns = ({ requests }: typeof normal, failed?: string): string =>
+    requests.flatMap((one) => (one.includes("dryRun") && one !== failed ? one.replace(/ #\d+$/, "") : [])).join();
   const wrong: string[] = [];
   // A fault up to the write could change what is written, and a later one could hide a failure.
   for (const request of succeeds
@@ -118,7 +120,7 @@ test.each([
     : normal.requests.slice(normal.requestsUntilWrite))
     for (const fault of Object.keys(faults)) {
       const result = await run(line, !succeeds, request, fault);
-      const isSame = result.writes.join() === normal.writes.join() && dryRuns(result) === dryRuns(normal);
+      const isSame = result.writes.join() === normal.writes.join() && dryRuns(result, request) === dryRuns(normal);
       const isRight = result.isSuccess ? succeeds && isSame : isSame || result.writes.length === 0;
       if (!isRight || /Apache Marathon|older (release|Mesolite)/.test(output)) wrong.push(`${request} with ${fault}`);
     }

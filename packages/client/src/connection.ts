@@ -30,6 +30,8 @@ export interface ClientOptions {
 export interface ServerLocator {
   /** Returns the base URL of the server for the next attempt. It may contain credentials. */
   locate(): Promise<string>;
+  /** Replaces `locate` for the first attempt of a read. It may call `send` for several servers, and abort those that it gives up. */
+  read?<T>(send: (url: string, signal?: AbortSignal) => Promise<T>): Promise<T>;
   /** Decides whether to repeat a request after a transient error. It is called only if repeating the request is safe. */
   shouldRetry(error: ClientError, retries: number): Promise<boolean>;
 }
@@ -149,10 +151,15 @@ export class Connection {
       throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
     }
     const { locator } = this.#options;
+    const send = (url: string, given?: AbortSignal): Promise<OpenResponse> => {
+      const signal = given && options.signal ? AbortSignal.any([given, options.signal]) : (given ?? options.signal);
+      return this.#followRedirects(parseServer(url), method, target, { ...options, signal });
+    };
     // oxlint-disable-next-line no-unmodified-loop-condition -- with a locator, the loop returns or throws.
     for (let retries = 0; locator; retries++) {
       try {
-        return await read(await this.#followRedirects(parseServer(await locator.locate()), method, target, options));
+        const early = retries === 0 && method === "GET" && isReadOnly(method, options) ? locator.read?.(send) : undefined;
+        return await read(await (early ?? locator.locate().then(send)));
       } catch (error) {
         const isSafe = error instanceof ClientError && error.isTransient && (error.isUnsent || isReadOnly(method, options));
         if (!isSafe || !(await locator.shouldRetry(error, retries))) throw error;
@@ -204,7 +211,9 @@ export class Connection {
       const { location } = headers;
       if (status < 300 || status > 399 || location === undefined)
         throw responseError(context, status, await readText(response.body, context), headers);
-      close();
+      // A response that has been read leaves its connection free for the next request.
+      if (headers["content-length"] === "0") await readText(response.body, context);
+      else close();
       if (redirects === maxRedirects || !URL.canParse(location, url))
         throw new ClientError("unreachable", `${first.url}: too many redirects, or a redirect to an invalid URL`, context);
       url = new URL(location, url).href;
@@ -262,6 +271,7 @@ export class Connection {
     const response = await within(timeoutMs, (onAccepted) =>
       transport({
         ...request,
+        isRepeatable: isReadOnly(method, options),
         ...(backoff && { onAccepted }),
         timeoutMs: Math.max(acceptedTimeoutMs, bodyTimeoutMs, firstChunkTimeoutMs),
       }),
@@ -270,10 +280,14 @@ export class Connection {
     async function* chunks(): AsyncGenerator<Uint8Array> {
       const iterator = response.body[Symbol.asyncIterator]();
       const next = (limitMs: number): Promise<IteratorResult<Uint8Array>> => within(limitMs, () => iterator.next());
+      let isComplete = false;
       try {
         for (let chunk = await next(firstChunkTimeoutMs); !chunk.done; chunk = await next(bodyTimeoutMs)) yield chunk.value;
+        isComplete = true;
       } finally {
-        close();
+        // Aborting could close a connection that is about to become free.
+        if (isComplete) signal?.removeEventListener("abort", close);
+        else close();
       }
     }
     return { status: response.status, headers: response.headers, body: chunks(), context, close };

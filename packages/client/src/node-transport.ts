@@ -1,4 +1,4 @@
-import { type ReusedConnection, openUrl, type Tls } from "@mesolite/net";
+import { openUrl, type Tls } from "@mesolite/net";
 import type { Transport } from "./transport.ts";
 
 /**
@@ -7,9 +7,9 @@ import type { Transport } from "./transport.ts";
  */
 export const nodeTransport: Transport = nodeTransportWith(undefined);
 
-/** Like {@link nodeTransport}, with other TLS settings than those of the process, or with a connection that stays open. */
-export function nodeTransportWith(tls: Tls | undefined, connection?: ReusedConnection): Transport {
-  return async ({ method, url, headers, body, signal, timeoutMs, onAccepted }) => {
+/** Like {@link nodeTransport}, with other TLS settings than those of the process. */
+export function nodeTransportWith(tls: Tls | undefined): Transport {
+  return async ({ method, url, headers, body, signal, timeoutMs, isRepeatable, onAccepted }) => {
     const silenceMs = 2 * timeoutMs; // The client's own timer must expire first, so that the error has the code `timeout`.
     const response = await openUrl(url, {
       method,
@@ -19,7 +19,7 @@ export function nodeTransportWith(tls: Tls | undefined, connection?: ReusedConne
       silenceMs,
       maxRedirects: 0,
       tls,
-      connection,
+      isRepeatable,
       onAccepted,
     });
     response.on("error", () => {}); // Ignore the error that occurs when the client aborts an unread response. Code that reads the body still receives the error.

@@ -13,6 +13,8 @@ export interface TransportRequest {
   readonly signal: AbortSignal;
   /** The longest idle time that the client allows. A transport with a timeout of its own must not use a shorter one. */
   readonly timeoutMs: number;
+  /** Whether the transport may send the request again, if the server has closed an idle connection. */
+  readonly isRepeatable?: boolean | undefined;
   /** Called when the server's machine has accepted a new TCP connection, which it also does while the server is busy. */
   readonly onAccepted?: (() => void) | undefined;
 }

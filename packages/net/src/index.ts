@@ -27,7 +27,7 @@ export * from "./http/http-app.ts";
 export { clientAddress, responseSignal, trustForwardedAddress, useLastHeaderLines } from "./http/incoming-request.ts";
 export { allowEndlessBody, KeptConnections } from "./http/keep-alive.ts";
 export * from "./http/listen-http.ts";
-export { ReusedConnection } from "./http/reused-connection.ts";
+export { ConnectionPool, discardBody, hadStaleConnection } from "./http/connection-pool.ts";
 export { fetchText, openUrl, displayUrl, authorizationOf, readResponseText } from "./http/open-url.ts";
 export * from "./http/origin-guard.ts";
 export * from "./http/send-file.ts";

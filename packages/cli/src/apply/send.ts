@@ -14,7 +14,13 @@ interface Sending {
 
 /** Sends a definition to its route. @returns the body of the response @throws CommandError if Marathon rejects the definition */
 export async function send({ file, text, route, uploadIndex }: Definition, marathon: string, how: Sending): Promise<unknown> {
-  const options = { body: text, force: how.force, accept: how.accept, query: { dryRun: how.dryRun, uploadIndex } };
+  const options = {
+    body: text,
+    force: how.force,
+    accept: how.accept,
+    isReadOnly: how.dryRun,
+    query: { dryRun: how.dryRun, uploadIndex },
+  };
   const request = marathonAt(marathon).write<object>(
     route ? (route.method ?? "PUT") : "POST",
     route?.path ?? "/v2/apps",

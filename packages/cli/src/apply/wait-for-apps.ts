@@ -63,9 +63,7 @@ export async function waitForApps(
   const wait: Wait = { marathon, deploymentId, isOurs, limitMs, startMs: performance.now(), crashes: new CrashWatch() };
   const apps = await withProgress("Deploying", async (show) => {
     if ((await waitForDeployment(wait, show)) === "paused") return [];
-    const found = await listApps(wait);
-    await sample(wait);
-    await requireNoFailedTask(wait);
+    const [found] = await Promise.all([listApps(wait), sample(wait), requireNoFailedTask(wait)]);
     return (await waitUntilStable(wait, found, show)) ? listApps(wait) : found;
   });
   return printApps(wait, apps);
@@ -93,6 +91,7 @@ async function sample(wait: Wait): Promise<void> {
 
 /** @throws CommandError if the deployment was rolled back because a migration failed */
 async function requireNoFailedTask({ marathon, deploymentId }: Wait): Promise<void> {
+  if (deploymentId === undefined) return;
   const client = marathonAt(marathon);
   for (const event of (await ifAvailable(client.recentEvents())) ?? []) {
     if (event.eventType !== "deployment_failed" || event.id !== deploymentId || event.reasonCode !== "taskFailed") continue;
@@ -188,14 +187,16 @@ async function waitForDeployment(wait: Wait, showProgress: (text: string) => voi
       reportedAtMs = performance.now();
     }
     if (isTimedOut) throw new CommandError(timeoutText(own, limitMs, await listApps(wait)));
-    await sleep(Math.min(maxPollMs, Math.max(minPollMs, (performance.now() - startMs) / 50)));
+    await sleep(Math.min(maxPollMs, Math.max(minPollMs, (performance.now() - startMs) / 20)));
   }
 }
 
 async function listApps({ marathon, isOurs }: Pick<Wait, "marathon" | "isOurs">): Promise<readonly App[]> {
   const client = marathonAt(marathon);
-  const apps = await optional(client.apps.list({ embed: ["apps.tasks"] }));
-  const pods = await optional(client.pods.statuses());
+  const [apps, pods] = await Promise.all([
+    optional(client.apps.list({ embed: ["apps.tasks"] })),
+    optional(client.pods.statuses()),
+  ]);
   return [...(apps ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
 }
 

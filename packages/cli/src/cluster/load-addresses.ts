@@ -1,6 +1,6 @@
 /** Loads the addresses and machines of a cluster from `mesolite init`, concurrently with a command's own requests. */
 import { type NamedMachine, setMachines } from "@mesolite/client";
-import { fetchText } from "@mesolite/net";
+import { openUrl, readResponseText } from "@mesolite/net";
 import { type Context, contextProblem } from "../contexts/context.ts";
 
 /** The longest time by which the request can delay a command. */
@@ -9,6 +9,8 @@ const timeoutMs = 3_000;
 const maxAgeMs = 30_000;
 
 let loading: Promise<unknown> | undefined;
+/** A request to a server that the command has given up must not delay its exit. */
+let request: AbortController | undefined;
 let reload: { readonly atMs: number; run(): Promise<unknown> } | undefined;
 
 /**
@@ -31,13 +33,17 @@ export async function withMachinesLoaded<T>(request: Promise<T>): Promise<T> {
   const response = await request;
   if (reload && performance.now() >= reload.atMs) void reload.run();
   await loading;
+  await loading; // Another server may have been asked in the meantime.
   return response;
 }
 
 async function fetchAddresses(url: string, clusterId: string | undefined): Promise<Context | undefined> {
+  request?.abort();
+  const own = (request = new AbortController());
+  setTimeout(() => own.abort(), timeoutMs).unref();
   try {
-    const options = { deadlineMs: timeoutMs, maxBytes: 4_000_000, maxRedirects: 0 };
-    const { status, text } = await fetchText(`${url}/v2/cluster/addresses?machines=true`, options);
+    const response = await openUrl(`${url}/v2/cluster/addresses?machines=true`, { signal: own.signal, maxRedirects: 0 });
+    const [status, text] = [response.statusCode, await readResponseText(response, 4_000_000)];
     const found = JSON.parse(text) as Context & { readonly machines?: readonly NamedMachine[] };
     if (status !== 200 || contextProblem(found) !== undefined) return undefined;
     if (clusterId !== undefined && found.clusterId !== clusterId) return undefined;

@@ -25,10 +25,12 @@ export async function marathonTasks(
   timeoutMs?: number,
 ): Promise<MarathonTasks | undefined> {
   const client = marathonAt(marathon, timeoutMs);
-  const info = await bestEffort(client.info());
-  const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"], fields })));
-  if (apps === undefined) return undefined;
-  const of = { framework: info?.name ?? "marathon", frameworkId: info?.frameworkId ?? "" };
+  const [info, apps] = await Promise.all([
+    bestEffort(client.info()),
+    bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"], fields })),
+  ]);
+  if (info === undefined || apps === undefined) return undefined;
+  const of = { framework: info.name ?? "marathon", frameworkId: info.frameworkId ?? "" };
   const tasks = apps.flatMap(({ id: app, instances, healthChecks = [], tasks = [], lastTaskFailure }) => {
     const idle = idleTasks(tasks, instances);
     // A task that became unreachable counts as the last failure, but it has not terminated, and it may have returned since.

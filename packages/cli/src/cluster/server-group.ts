@@ -1,11 +1,12 @@
 /**
- * Failover between the servers of a context, a comma-separated list or a zk:// address. Before a request, the servers are probed
- * concurrently, so a machine that drops packets costs a fraction of a second, and a write is sent only to a server that works.
+ * Failover between the servers of a context, a comma-separated list or a zk:// address. Before a write, and while a read is slow, the
+ * servers are probed concurrently, so a machine that drops packets costs a fraction of a second, and a write is sent only to a server
+ * that works.
  */
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClientError, ServerLocator } from "@mesolite/client";
-import { displayUrl, isTlsProblem, openUrl, type Tls } from "@mesolite/net";
+import { ClientError, type ServerLocator } from "@mesolite/client";
+import { discardBody, displayUrl, isTlsProblem, openUrl, type Tls } from "@mesolite/net";
 import { writeErr } from "../terminal/print.ts";
 import { splitLogin, withLogin } from "./credentials.ts";
 import { routedSocket } from "./routed-socket.ts";
@@ -18,7 +19,7 @@ export interface ServerGroupOptions {
   readonly urls: readonly string[];
   /** Returns further URLs to try if none of the known ones works, or undefined if their source is unavailable too. */
   readonly discover?: (() => Promise<readonly string[] | undefined>) | undefined;
-  /** Called when the group has changed to a server that works. */
+  /** Called for the server that the group tries first, and when it has changed to one that works. */
   readonly onLocated?: ((url: string) => void) | undefined;
   /** The name of the context, for error messages. */
   readonly context?: string | undefined;
@@ -27,6 +28,8 @@ export interface ServerGroupOptions {
 
 /** The head start of each server over the next one. */
 const staggerMs = 250;
+/** More than the three round trips of a first request to another continent. */
+const slowReadMs = 600;
 const probeTimeoutMs = 3_000;
 /** While a probe waits for a dead leader, the servers are probed again at this interval, so that a new leader is found promptly. */
 const reprobeIntervalMs = 600;
@@ -50,6 +53,7 @@ export class ServerGroup implements ServerLocator {
   #expiresAtMs = 0;
   /** The server that the last search found. */
   #found: string | undefined;
+  #announced: string | undefined;
 
   constructor(options: ServerGroupOptions) {
     this.#options = options;
@@ -70,6 +74,37 @@ export class ServerGroup implements ServerLocator {
     return this.#search;
   }
 
+  /** A read goes to the preferred server at once, and its response saves the next write a probe. */
+  async read<T>(send: (url: string, signal?: AbortSignal) => Promise<T>): Promise<T> {
+    const [url = ""] = this.#urls;
+    // Only a search finds the leading master.
+    if (performance.now() < this.#expiresAtMs || this.#options.kind === "master") return send(await this.locate());
+    this.#announce(url);
+    const early = new AbortController();
+    const sent = send(url, early.signal);
+    const isAnswered = sent.then(
+      () => true,
+      (error: unknown) => !(error instanceof ClientError && error.isTransient),
+    );
+    const isWorthWaiting = async (): Promise<boolean> => {
+      const startedMs = performance.now();
+      // After an election, the request may still be waiting for the previous leader.
+      return (await this.locate()) === url && performance.now() - startedMs < probeTimeoutMs;
+    };
+    const prompt = await Promise.race([isAnswered, sleep(slowReadMs, undefined, { ref: false })]);
+    if (prompt && this.#expiresAtMs !== Number.POSITIVE_INFINITY && url === this.#urls[0])
+      [this.#found, this.#search, this.#expiresAtMs] = [url, Promise.resolve(url), performance.now() + reuseMs];
+    if (prompt ?? (await Promise.race([isAnswered, isWorthWaiting()]))) return sent;
+    early.abort();
+    this.#announced = undefined;
+    return send(await this.locate());
+  }
+
+  #announce(url: string): void {
+    if (url !== this.#announced) this.#options.onLocated?.(url);
+    this.#announced = url;
+  }
+
   async shouldRetry({ code, status }: ClientError, retries: number): Promise<boolean> {
     // A 503 from the cluster API means that there is no quorum, which is the same on every server.
     const isLeaderError = this.#options.kind !== "cluster" && status >= 500;
@@ -81,13 +116,13 @@ export class ServerGroup implements ServerLocator {
   }
 
   async #find(): Promise<string> {
-    const { kind, discover, onLocated, electionTimeoutMs = defaultElectionTimeoutMs } = this.#options;
+    const { kind, discover, electionTimeoutMs = defaultElectionTimeoutMs } = this.#options;
     const deadlineMs = performance.now() + electionTimeoutMs;
     for (let round = 0; ; round++) {
       const { url, running } = await probeAll(kind, this.#urls);
       if (url !== undefined) {
         this.#urls = [...new Set([url, ...this.#urls])];
-        if (url !== this.#found) onLocated?.(url);
+        this.#announce(url);
         this.#found = url;
         return url;
       }
@@ -175,7 +210,7 @@ async function head(url: string, finished: AbortSignal): Promise<Head> {
   finished.addEventListener("abort", abort);
   try {
     const response = await openUrl(url, { signal: request.signal, maxRedirects: 0 });
-    response.on("error", () => {}).destroy();
+    await discardBody(response);
     return { status: response.statusCode ?? 0, location: response.headers.location };
   } catch (error) {
     return request.signal.aborted && !finished.aborted && !isTlsProblem(error) ? "timeout" : "failed";

@@ -1,6 +1,6 @@
 /** Decides whether a project uses the cluster network, and how a deployed project moves to it. */
 import { posix } from "node:path";
-import type { AppInput } from "@mesolite/api";
+import type { AppInput, Info } from "@mesolite/api";
 import { isComposeService, networkLabels } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject, DeployedApp, NetworkState } from "@mesolite/compose";
@@ -25,8 +25,8 @@ export async function chooseNetwork(
   project: ConvertedProject,
   deployed: ReadonlyMap<string, DeployedApp>,
   marathon: string,
+  { network, marathon_config }: Info,
 ): Promise<NetworkChoice> {
-  const { network, marathon_config } = await fromMarathon(marathon, marathonAt(marathon).info());
   const hasMoved = [...deployed.values()].some(isOnClusterNetwork);
   if (!network && hasMoved)
     throw new CommandError(

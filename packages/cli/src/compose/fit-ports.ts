@@ -9,7 +9,7 @@ export async function fitPorts(project: ConvertedProject, marathon: string): Pro
   const response =
     body.ports.length === 0
       ? undefined
-      : await optional(marathonAt(marathon).write<PortPlan>("POST", "/v2/services::plan", { body }));
+      : await optional(marathonAt(marathon).write<PortPlan>("POST", "/v2/services::plan", { body, isReadOnly: true }));
   const { apps, problems } = withPlannedPorts(project, response?.body.ports);
   for (const problem of problems) writeErr(`${cleanText(problemLine(problem))}\n`);
   return { ...project, group: { ...project.group, apps } };

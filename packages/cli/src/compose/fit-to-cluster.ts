@@ -30,9 +30,10 @@ export async function fitToCluster(
   options: ImageOptions = {},
 ): Promise<ConvertedProject> {
   const { input, group } = project;
-  const { hasObjections = false } = await fromMarathon(marathon, marathonAt(marathon).info({ embed: ["hasObjections"] }));
+  const info = await fromMarathon(marathon, marathonAt(marathon).info({ embed: ["hasObjections"] }));
+  const { hasObjections = false } = info;
   const apps = new Map((await deployedGroup(file, project, marathon, hasObjections))?.apps?.map((app) => [app.id, app]));
-  const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
+  const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon, info);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
   const routing = await routingStateOf(file, group, marathon);
   const inspector = new AgentInspector(marathon, timeoutMs);

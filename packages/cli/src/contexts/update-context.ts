@@ -13,14 +13,17 @@ import type { SelectedContext } from "./select-context.ts";
 /** Returns the callback for a server that responded. The next command tries that machine first, and knows all current masters. */
 export function contextUpdater({ name, context, machineDir }: SelectedContext): (url: string) => void {
   let isRefreshed = context.clusterId === undefined;
+  let askedHost: string | undefined;
   return (url) => {
     const server = displayUrl(url);
     const isStored = machineDir === undefined;
     if (isStored) save(name, context, (stored) => preferring(stored, server, context));
-    if (isRefreshed) return;
-    isRefreshed = true;
+    const { hostname } = new URL(server);
+    if (isRefreshed || hostname === askedHost) return;
+    askedHost = hostname;
     void fetchAddresses(context, server).then((addresses) => {
-      isRefreshed = addresses !== undefined;
+      isRefreshed ||= addresses !== undefined;
+      if (hostname === askedHost) askedHost = undefined;
       if (addresses && isStored) save(name, context, (stored) => withAddresses(stored, addresses));
     });
   };

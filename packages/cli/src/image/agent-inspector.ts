@@ -6,8 +6,8 @@ import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import type { Inspect } from "./pin-image.ts";
 
-/** An agent limits its concurrent inspections. */
-const concurrentImages = 8;
+/** An agent limits its concurrent inspections, and each needs a connection. */
+const concurrentImages = 5;
 
 /** Inspects images on the agents that may run an app, and waits while one of them pulls. */
 export class AgentInspector {
@@ -43,6 +43,7 @@ export class AgentInspector {
       const request = marathonAt(this.#marathon).write<ImageInspection>("POST", "/v2/images::inspect", {
         body,
         query: { locate },
+        isReadOnly: true,
       });
       // The dry run reports an invalid or forbidden app, with its position in the file.
       if (await request.then(() => false, isRejection)) return undefined;

@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import { allowEndlessBody, drainBody, openUrl, readResponseText, ReusedConnection } from "@mesolite/net";
+import { allowEndlessBody, drainBody, openUrl, readResponseText } from "@mesolite/net";
 import type { SecretBox } from "@mesolite/service";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import type { LocalReplica } from "./local-replica.ts";
@@ -37,7 +37,6 @@ export class RemoteReplica implements Replica {
   readonly #identity: PeerIdentity;
   readonly #signal: AbortSignal;
   /** The inventory is polled every few seconds. */
-  readonly #inventoryConnection = new ReusedConnection();
 
   constructor(url: string, identity: PeerIdentity, signal: AbortSignal) {
     ({ host: this.address, origin: this.#origin } = new URL(url));
@@ -83,7 +82,6 @@ export class RemoteReplica implements Replica {
       silenceMs,
       maxRedirects: 0,
       signal: this.#signal,
-      connection: name === "inventory" ? this.#inventoryConnection : undefined,
     });
     response.on("error", () => {}); // A reader of the body still gets the error.
     const { statusCode = 0 } = response;

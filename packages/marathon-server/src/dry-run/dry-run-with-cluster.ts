@@ -110,9 +110,11 @@ async function fetchPage(endpoint: Endpoint, query: URLSearchParams): Promise<Pa
 
 /** @param json the body of a POST request */
 async function fetchFromMaster({ url, authorization }: Endpoint, query: URLSearchParams, json?: string): Promise<string> {
-  const request = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization, json }).catch((error: unknown) => {
-    throw new MasterRequestError({ code: "requestFailed", url, error: errorMessage(error) });
-  });
+  const request = fetchText(`${url}?${query}`, { deadlineMs: timeoutMs, authorization, json, isRepeatable: true }).catch(
+    (error: unknown) => {
+      throw new MasterRequestError({ code: "requestFailed", url, error: errorMessage(error) });
+    },
+  );
   const { status, text } = await request;
   if (status !== 200) throw new MasterRequestError({ code: "badStatus", url, status, body: text.slice(0, 200) });
   return text;

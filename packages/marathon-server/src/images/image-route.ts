@@ -74,6 +74,7 @@ async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQue
     const authorization = agentAuthorization(parts.authorization?.(), url);
     const { status, text } = await fetchText(url, {
       json: JSON.stringify(query),
+      isRepeatable: true,
       authorization,
       deadlineMs,
       maxBytes,

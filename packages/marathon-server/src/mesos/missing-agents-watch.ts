@@ -1,5 +1,5 @@
 import type { MarathonEvent } from "@mesolite/marathon";
-import { fetchText, ReusedConnection } from "@mesolite/net";
+import { fetchText } from "@mesolite/net";
 
 const timeoutMs = 3_000;
 /**
@@ -30,7 +30,6 @@ const none: Listed = { kind: "missingAgentsListed", agents: [] };
 export class MissingAgentsWatch {
   readonly #parts: MissingAgentsWatchParts;
   readonly #pollIntervalMs: number;
-  readonly #connection = new ReusedConnection();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
   #reported = JSON.stringify(none);
@@ -48,7 +47,6 @@ export class MissingAgentsWatch {
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
-    this.#connection.destroy();
   }
 
   async #poll(): Promise<void> {
@@ -68,7 +66,6 @@ export class MissingAgentsWatch {
     const { authorization } = this.#parts;
     const { status, text } = await fetchText(`${url}/slaves?view=missing`, {
       deadlineMs: timeoutMs,
-      connection: this.#connection,
       authorization: authorization?.(),
     });
     if (status !== 200 && (status < 400 || status >= 500)) return undefined;

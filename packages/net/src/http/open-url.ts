@@ -1,9 +1,9 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import type { Readable } from "node:stream";
 import { bareHost } from "../host-and-port.ts";
-import type { Tls } from "../tls/tls.ts";
+import { clusterTls, type Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
-import type { ReusedConnection } from "./reused-connection.ts";
+import { ConnectionPool, discardBody, hadStaleConnection } from "./connection-pool.ts";
 
 /** A request times out after this long without data. */
 const defaultSilenceMs = 10_000;
@@ -28,8 +28,8 @@ export interface OpenUrlOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: the TLS settings of the process. */
   readonly tls?: Tls | undefined;
-  /** Default: a new connection. */
-  readonly connection?: ReusedConnection | undefined;
+  /** Whether the request may be sent twice, and can therefore use an idle connection. Default: true for GET. */
+  readonly isRepeatable?: boolean | undefined;
   /** Called when a new TCP connection is established, before the TLS handshake. */
   readonly onAccepted?: (() => void) | undefined;
 }
@@ -93,7 +93,7 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
     const { statusCode = 0, headers } = response;
     if (statusCode < 300 || statusCode > 399 || headers.location === undefined) return response;
     if (maxRedirects === 0) return response; // The caller disabled redirects, so return the redirect response.
-    response.on("error", () => {}).destroy(); // Discard the redirect's body without reading it, because it could be endless.
+    await discardBody(response);
     at = new URL(headers.location, at);
   }
   throw new Error(`too many redirects from ${displayUrl(url)}`);
@@ -110,13 +110,14 @@ async function send(
     signal,
     headers,
     tls,
-    connection,
+    isRepeatable = method === "GET",
     onAccepted,
   }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   // A client's list of masters may be stale, and an agent machine may have taken over one of the addresses.
   const isForMasters = hasClusterPassword(headers?.["Authorization"] ?? authorization.Authorization);
+  const pool = isRepeatable && !body && (await poolFor(url, tls, isForMasters));
   const options = {
     method,
     hostname: bareHost(url.hostname),
@@ -127,8 +128,8 @@ async function send(
     ...(signal && { signal }),
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters, onAccepted)
-      : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
-    ...(connection && { agent: connection }),
+      : { agent: false }),
+    ...(pool && { agent: pool }),
   };
   return new Promise((resolve, reject) => {
     let hasResponse = false;
@@ -139,9 +140,10 @@ async function send(
     if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
     sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
     sent.on("error", (error: NodeJS.ErrnoException) => {
-      const wasClosed = sent.reusedSocket && (error.code === "ECONNRESET" || error.code === "EPIPE");
-      if (wasClosed && !hasResponse && !body)
-        return resolve(send(url, authorization, { json, method, silenceMs, signal, headers, tls, onAccepted }));
+      if (!hasResponse && hadStaleConnection(sent, error))
+        return resolve(
+          send(url, authorization, { json, method, silenceMs, signal, headers, tls, onAccepted, isRepeatable: false }),
+        );
       // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
       reject(error.message === "" ? new Error(error.code) : error);
     });
@@ -150,6 +152,18 @@ async function send(
     // A server that rejects the request closes the connection, and a further write could then hide its response.
     sent.once("response", () => body.unpipe(sent)).once("close", () => body.destroy());
   });
+}
+
+let plainPool: ConnectionPool | undefined;
+/** By the loaded certificates, so that a new CA or key applies to the next request. */
+const securePools = new WeakMap<object, { readonly masters: ConnectionPool; readonly any: ConnectionPool }>();
+
+async function poolFor({ protocol }: URL, tls: Tls | undefined, isForMasters: boolean): Promise<ConnectionPool> {
+  if (protocol !== "https:") return (plainPool ??= new ConnectionPool());
+  const { current } = await (tls ?? clusterTls()).material();
+  const pools = securePools.get(current) ?? { masters: new ConnectionPool(), any: new ConnectionPool() };
+  securePools.set(current, pools);
+  return isForMasters ? pools.masters : pools.any;
 }
 
 /** Returns the Authorization header for the credentials in a URL: `NAME:PASSWORD` or `:TOKEN`. */

@@ -1,7 +1,7 @@
 import { watchProtocol } from "@mesolite/api";
 import { MarathonClient } from "@mesolite/client";
-import { nodeTransport, nodeTransportWith } from "@mesolite/client/node";
-import { ReusedConnection, type Tls } from "@mesolite/net";
+import { nodeTransport } from "@mesolite/client/node";
+import type { Tls } from "@mesolite/net";
 import { type FlagValues, type Log, silentLog } from "@mesolite/runtime";
 import type { marathonClientFlags } from "../flags/common-flags.ts";
 import { reloadingCredentialFlag } from "../flags/credentials-flag.ts";
@@ -22,13 +22,13 @@ export function marathonClientFromFlags(
   const scheme = tls.settings.isEnabled ? "https" : "http";
   const urls = marathonUrlsFlag(program, "marathon", flags, scheme, log);
   const credential = reloadingCredentialFlag(program, "marathon_credential", flags, log);
-  // Every watcher acknowledges its stream every few seconds, and a TLS handshake would be most of that cost for Marathon.
-  const acknowledge = nodeTransportWith(undefined, new ReusedConnection());
   return new MarathonClient({
     url: urls(),
     latestUrls: urls,
     credential,
     timeoutMs: watchProtocol.idleTimeoutMs,
-    transport: (request) => (request.url.includes("/services::watch/") ? acknowledge : nodeTransport)(request),
+    // Every watcher acknowledges its stream every few seconds. That is safe to repeat, so it needs no new connection.
+    transport: (request) =>
+      nodeTransport(request.url.includes("/services::watch/") ? { ...request, isRepeatable: true } : request),
   });
 }

@@ -2,7 +2,6 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { ReusedConnection } from "./reused-connection.ts";
 import { fetchText } from "./open-url.ts";
 
 /** Starts a server that responds with its number of connections, and closes the connection on the listed requests. */
@@ -12,13 +11,9 @@ async function setUp(dropped: readonly number[] = []) {
     dropped.includes(++requests) ? socket.destroy() : response.end(`${connections}`),
   );
   await once(server.on("connection", () => connections++).listen(0, "127.0.0.1"), "listening");
-  const connection = new ReusedConnection();
-  onTestFinished(() => {
-    connection.destroy();
-    server.close();
-  });
+  onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
-  return async (scheme = "http") => (await fetchText(`${scheme}://127.0.0.1:${port}`, { connection })).text;
+  return async (scheme = "http", options = {}) => (await fetchText(`${scheme}://127.0.0.1:${port}`, options)).text;
 }
 
 test("reuses the connection, and repeats a request if the server closes it", async () => {
@@ -36,4 +31,10 @@ test("does not send an HTTPS request over a plain connection", async () => {
   const get = await setUp();
   await get();
   await expect(get("https")).rejects.toThrow("does not use TLS");
+});
+
+test("a write has its own connection, and is never repeated", async () => {
+  const send = await setUp([3]);
+  expect([await send(), await send("http", { json: "{}" })]).toEqual(["1", "2"]);
+  await expect(send("http", { json: "{}" })).rejects.toThrow("socket hang up");
 });

@@ -1,0 +1,47 @@
+import { Agent, type ClientRequest, type ClientRequestArgs, type IncomingMessage } from "node:http";
+import { connect, type NetConnectOpts } from "node:net";
+import type { Duplex } from "node:stream";
+
+/** Less than the 30 s after which Mesolite's servers close an idle connection. */
+const maxIdleMs = 25_000;
+const maxIdlePerServer = 8;
+/** A daemon that asks thousands of agents keeps connections to only this many. */
+const maxServers = 256;
+
+/**
+ * Saves requests the two round trips and the TLS handshake of a new connection. The server may close a connection just as a request is
+ * sent, so all requests must be safe to repeat. They must also have the same TLS settings. Idle connections keep no process alive.
+ */
+export class ConnectionPool extends Agent {
+  constructor() {
+    super({ keepAlive: true, keepAliveMsecs: 10_000, maxFreeSockets: maxIdlePerServer, timeout: maxIdleMs });
+  }
+
+  /** An HTTPS request brings its own connector. */
+  override createConnection(
+    options: ClientRequestArgs,
+    done: (error: Error | null, socket: Duplex) => void,
+  ): Duplex | null | undefined {
+    return options.createConnection ? options.createConnection(options, done) : connect(options as NetConnectOpts);
+  }
+
+  override keepSocketAlive(socket: Duplex): boolean {
+    return Object.keys(this.freeSockets).length < maxServers && Boolean(super.keepSocketAlive(socket));
+  }
+}
+
+/** Whether a request without a response has failed because its connection had been closed while it was idle. */
+export function hadStaleConnection({ reusedSocket }: ClientRequest, { code }: NodeJS.ErrnoException): boolean {
+  return reusedSocket && (code === "ECONNRESET" || code === "EPIPE");
+}
+
+/** Drops a body, which could be endless. Resolves when the connection is closed, or free for the next request. */
+export function discardBody(response: IncomingMessage): Promise<void> {
+  return new Promise((resolve) => {
+    response.on("error", () => {}).resume();
+    setImmediate(() => {
+      if (!response.complete) response.destroy();
+      resolve();
+    });
+  });
+}
