@@ -249,7 +249,7 @@ export const directoryOrder = {
     "index.ts",
     "service.ts",
   ],
-  "host-network": ["run-tool.ts", "rule-set.ts", "nft-table.ts", "ports/", "index.ts", "vips/", "network/"],
+  "host-network": ["run-tool.ts", "rule-set.ts", "kernel-changes.ts", "nft-table.ts", "ports/", "index.ts", "vips/", "network/"],
   "dns-server": [
     "transport/",
     "vips/",

@@ -5,3 +5,4 @@ export { isAddressOrRange, PortFilter } from "./ports/port-filter.ts";
 export { priorities, tables } from "./rule-set.ts";
 export { runNft, runTool, toolEnv } from "./run-tool.ts";
 export { createNamespace, unmountNamespace } from "./ports/network-namespace.ts";
+export { followKernelChanges, KernelChanges } from "./kernel-changes.ts";

@@ -1,15 +1,20 @@
 import { randomInt } from "node:crypto";
 import { ok, type Result } from "@mesolite/base";
+import { followKernelChanges, KernelChanges } from "./kernel-changes.ts";
 import type { TableName } from "./rule-set.ts";
 import { type NftOptions, runNft } from "./run-tool.ts";
 
-/** The longest time for which a firewall reload interrupts traffic. Each check runs nft once. */
+/** The pause before a failed change is retried, and the longest that a firewall reload interrupts traffic on a machine without Perl. */
 const repairIntervalMs = 2_000;
 
 /** Calls `repair` whenever another program may have changed the rule set. Returns a function that stops this. */
 export function watchRuleSet(repair: () => void): () => void {
   const timer = setInterval(repair, repairIntervalMs).unref();
-  return () => clearInterval(timer);
+  const unfollow = followKernelChanges(repair);
+  return () => {
+    clearInterval(timer);
+    unfollow();
+  };
 }
 
 /**
@@ -19,12 +24,14 @@ export function watchRuleSet(repair: () => void): () => void {
 export class NftTable {
   readonly #table: TableName;
   readonly #run: (script: readonly string[], options?: NftOptions) => Promise<Result<unknown>>;
+  readonly #changes: KernelChanges | undefined;
   /** Undefined unless the kernel has what this object loaded last. */
   #version: number | undefined;
 
   constructor(table: TableName, run: (script: readonly string[], options?: NftOptions) => Promise<Result<unknown>> = runNft) {
     this.#table = table;
     this.#run = run;
+    this.#changes = run === runNft ? new KernelChanges("nftables") : undefined;
   }
 
   get name(): string {
@@ -62,7 +69,7 @@ export class NftTable {
    * listing. The deletion of a chain fails as long as a rule refers to it.
    */
   async check(): Promise<boolean> {
-    if (!this.isLoaded) return true;
+    if (!this.isLoaded || this.#changes?.take() === false) return true;
     const { name, families } = this.#table;
     const deletions = families.map((family) => `delete chain ${family} ${name} sentinel\n`);
     const checked = await this.#run([this.#element("delete", this.#version), ...deletions], {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MachineReport } from "@mesolite/api";
+import { followKernelChanges } from "@mesolite/host-network";
 import { hostAndPort, machineUrl, registerLink } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError, ThrottledLog } from "@mesolite/runtime";
@@ -97,6 +98,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   cleanup.add(() => link.close());
   const certificate = await MachineCertificate.load(identity, link);
   const master = keys && openMaster(identity, keys, replica, log);
+  if (!options.networkHost) cleanup.add(followKernelChanges());
+  cleanup.add(() => master?.ensemble?.session.close());
   const runner = options.runner ?? openRunner({ layout, config, log });
   cleanup.add(() => runner.close());
   const lossRecovery = master?.ensemble && new LossRecovery(master, master.ensemble);
@@ -107,7 +110,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     // On a full disk, the daemons start with their previous files, of which the context is written last. A loop retries.
     if (!existsSync(layout.context)) throw error;
   });
-  const monitor = new HealthMonitor(settings.identity, () => daemons.status(), log);
+  const monitor = new HealthMonitor(settings.identity, () => daemons.status(), log, master?.ensemble);
   cleanup.add(() => monitor.close());
   const network = new NetworkLink({
     identity: settings.identity,

@@ -12,7 +12,7 @@ vi.mock("./packet-filter.ts");
 vi.mock("./routing.ts");
 afterEach(() => vi.useRealTimers());
 
-test("routes and the host's firewall are checked every 10 seconds, and after a change of the devices or the filter", async () => {
+test("without events, routes and the host's firewall are checked every 10 seconds, and after a change of the devices or the filter", async () => {
   vi.useFakeTimers();
   vi.spyOn(PacketFilter.prototype, "update").mockResolvedValue(ok(undefined));
   const check = vi.spyOn(PacketFilter.prototype, "check").mockResolvedValue(true);

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { type AddressLease, err, type LeaseRequest, type MachineNetwork, ok, type Result } from "@mesolite/base";
 import { type Log, ThrottledLog } from "@mesolite/runtime";
+import { KernelChanges } from "../kernel-changes.ts";
 import { runTool } from "../run-tool.ts";
 import { deleteFlowsOf } from "../vips/conntrack.ts";
 import { type Access, accessOf } from "./access.ts";
@@ -11,7 +12,7 @@ import { type LeaseRefusal, LeaseTable, type Member, type SavedLeases } from "./
 import type { MemberTable } from "./member-table.ts";
 import { type NetworkLayout, networkLayout } from "./network-layout.ts";
 import { PacketFilter } from "./packet-filter.ts";
-import { configurePorts, ensureRouting, readActiveDevices, requireMarks } from "./routing.ts";
+import { configurePorts, ensureRouting, readActiveDevices, requireMarks, writeSettings } from "./routing.ts";
 import { sharedRuns } from "./shared-runs.ts";
 
 export interface LocalSubnetParts {
@@ -24,7 +25,7 @@ export interface LocalSubnetParts {
   readonly log: Log;
 }
 
-/** Listing the routes and the host's firewall takes four processes, which is too much for every check of an idle machine. */
+/** Listing the routes and the host's firewall takes four processes, so it follows a change at most this often. */
 const fullRepairIntervalMs = 10_000;
 
 /** Leases the addresses of one subnet, and keeps the kernel and the lease file in line with the leases. */
@@ -35,6 +36,7 @@ export class LocalSubnet implements LeaseService {
   readonly #parts: LocalSubnetParts;
   readonly #filter: PacketFilter;
   readonly #warnings: ThrottledLog;
+  readonly #changes = { routes: new KernelChanges("routes"), firewall: new KernelChanges("iptables") };
   readonly #route = sharedRuns(() => this.#updateRouting());
   readonly #load = sharedRuns(() => this.#updateFilter());
   readonly #save = sharedRuns(() => this.#writeFile());
@@ -89,19 +91,23 @@ export class LocalSubnet implements LeaseService {
   async repair(): Promise<void> {
     const devices = await readActiveDevices();
     const [last, atMs] = [this.#lastFullRepair, performance.now()];
-    const isRecent = last?.layout === this.layout && last.devices === devices && atMs - last.atMs < fullRepairIntervalMs;
-    const isFull = !isRecent || this.problem !== undefined;
+    const isForced = last?.layout !== this.layout || last.devices !== devices || this.problem !== undefined;
+    const isFull = isForced || atMs - last.atMs >= fullRepairIntervalMs;
+    const { routes, firewall } = this.#changes;
     if (isFull) {
       this.#lastFullRepair = { layout: this.layout, devices, atMs };
-      await this.#route();
+      if (routes.take() || isForced || !(await writeSettings(this.layout)).ok) await this.#route();
     }
+    if (isForced) firewall.reset();
     if (!this.#hasRoutes) return;
     this.#isCheckDue = true;
     const [loaded, saved] = await Promise.all([this.#load(), this.#save()]);
     if (!saved.ok) this.#warnings.write("leases", `Containers get no new addresses: ${saved.error}`);
-    if (!loaded.ok || (!isFull && this.#lastFullRepair)) return;
+    if (!loaded.ok || (!isFull && this.#lastFullRepair) || !firewall.take()) return;
     const opened = await openHostFirewall(this.layout.network, this.#parts.resolver);
-    if (!opened.ok) this.#warnings.write("firewall", `The machine's firewall may block the cluster network: ${opened.error}`);
+    if (opened.ok) return;
+    firewall.reset();
+    this.#warnings.write("firewall", `The machine's firewall may block the cluster network: ${opened.error}`);
   }
 
   /** The rules and the routes stay, so that traffic continues. */
@@ -173,6 +179,7 @@ export class LocalSubnet implements LeaseService {
         `Datagrams can pass between this machine and containers during a firewall reload: ${guarded.error}`,
       );
     const configured = await configurePorts(this.layout, ports);
+    if (!configured.ok) this.#changes.routes.reset();
     if (configured.ok) this.#configuredDevices = new Set(devices.value);
     // A device is missing if its container has just exited.
     else if (!configured.error.includes("Cannot find device"))

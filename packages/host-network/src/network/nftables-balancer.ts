@@ -1,6 +1,7 @@
 /** Synchronizes the nftables table of a VIP range with the services. Only one change is in progress at a time. */
 import { err, type Ipv4Range, ok, type Result } from "@mesolite/base";
 import { forEachInSlices, type Log, ThrottledLog } from "@mesolite/runtime";
+import { KernelChanges } from "../kernel-changes.ts";
 import { deletionScript, NftTable, watchRuleSet } from "../nft-table.ts";
 import { tables } from "../rule-set.ts";
 import { runNft } from "../run-tool.ts";
@@ -24,7 +25,7 @@ import type { ReadPorts } from "../vips/port-table.ts";
 import { discardPort, type Probing } from "../vips/probing-balancer.ts";
 import { TableContent, Transaction } from "../vips/table-content.ts";
 
-/** Only every fifth check includes the routes and Docker's firewall, to save CPU on an idle machine. */
+/** Only every fifth check includes the routes and Docker's firewall, which change with every container. */
 const checksPerFullCheck = 5;
 
 /** Changes nothing in the kernel. The table is created with the first VIP. @returns an error if nftables cannot be used */
@@ -57,6 +58,7 @@ class NftablesBalancer implements Balancer {
   readonly #dead: DeadConnections | undefined;
   readonly #kernel: NftTable;
   readonly #stopWatching: () => void;
+  readonly #changes = { routes: new KernelChanges("routes"), firewall: new KernelChanges("iptables") };
   readonly #wanted = new Map<string, ReadPorts>();
   #changed = new PendingChanges<string>();
   #content: TableContent;
@@ -160,10 +162,11 @@ class NftablesBalancer implements Balancer {
       return;
     }
     if (this.#checks++ % checksPerFullCheck !== 0) return;
-    const routes = await readRoutes(); // The tools run one at a time, because starting a process blocks the event loop.
-    if (routes.ok && !hasRangeRoutes(this.#range, routes.value))
+    // The tools run one at a time, because starting a process blocks the event loop.
+    const routes = this.#changes.routes.take() ? await readRoutes() : undefined;
+    if (routes?.ok && !hasRangeRoutes(this.#range, routes.value))
       this.#warnOnError("restore the routes of the virtual IPs", await addRoutes(this.#range, "range"));
-    await this.#configureBridges(true);
+    await this.#configureBridges(this.#changes.firewall.take());
   }
 
   /** Applies the changes, or replaces the table if its content is not known. */
@@ -242,7 +245,9 @@ class NftablesBalancer implements Balancer {
   }
 
   #warnOnError(action: string, result: Result<unknown>): void {
-    if (!result.ok) this.#warnings.write(action, `Failed to ${action}: ${result.error}`);
+    if (result.ok) return;
+    this.#warnings.write(action, `Failed to ${action}: ${result.error}`);
+    for (const changes of Object.values(this.#changes)) changes.reset();
   }
 }
 

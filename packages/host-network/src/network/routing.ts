@@ -116,7 +116,7 @@ function ownDevices({ network: { bridge, link } }: NetworkLayout, listing: Listi
 }
 
 /** Forwarding is enabled for each device. Docker enables it for the machine, and restricts it only if it was off before. */
-async function writeSettings({ network: { bridge, link }, sink }: NetworkLayout): Promise<Result<void>> {
+export async function writeSettings({ network: { bridge, link }, sink }: NetworkLayout): Promise<Result<void>> {
   const enabled = [
     ...(link === undefined ? [bridge] : [bridge, link]).flatMap((device) =>
       ["src_valid_mark", "rp_filter", "forwarding"].map((name) => `ipv4/conf/${device}/${name}`),

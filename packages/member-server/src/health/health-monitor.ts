@@ -4,6 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
 import { daemons } from "@mesolite/base/daemons";
+import { KernelChanges } from "@mesolite/host-network";
+import { ConnectionPool } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
 import { stopOrder } from "../components/runner.ts";
@@ -11,13 +13,16 @@ import { trusting } from "../machine/cluster-transport.ts";
 import type { Identity } from "../machine/identity.ts";
 import { listenersOf } from "../components/ports.ts";
 import { Loops } from "../loops.ts";
+import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
+import { parseServerState } from "../zookeeper/server-mode.ts";
 import { DaemonHistory } from "./daemon-history.ts";
 import { daemonProblem } from "./daemon-problem.ts";
 import { diskWarnings } from "./disk-warnings.ts";
-import { probe, type ProbeTarget } from "./probe.ts";
+import { probe, type ProbeResult, type ProbeTarget } from "./probe.ts";
 import { failedPartWarnings } from "./failed-parts.ts";
 
 const intervalMs = 4_000;
+const maxConnectionAgeMs = 60_000;
 const retryIntervalMs = 1_000;
 /** The time for which a report waits for fresh results. A hung daemon or disk must not make the machine look missing. */
 const refreshTimeoutMs = 1_000;
@@ -37,8 +42,8 @@ type Machine = Pick<Identity, "layout" | "config" | "access">;
 
 /** Checks that the daemons, the Docker Engine and the disks of this machine work. It only reports, and restarts nothing. */
 export class HealthMonitor {
-  /** Receives each response to `srvr`. */
-  onZooKeeperProbed = (_response: string): void => {};
+  readonly #zookeeper: ManagedZooKeeper | undefined;
+  readonly #connections = new Map<ComponentName | "docker", KeptConnection>();
   readonly #machine: Machine;
   readonly #components: () => readonly ComponentStatus[];
   readonly #loops: Loops;
@@ -51,7 +56,8 @@ export class HealthMonitor {
   #partWarnings: readonly ClusterWarning[] = [];
 
   /** @param components returns the supervisor's view of the daemons */
-  constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log) {
+  constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log, zookeeper?: ManagedZooKeeper) {
+    this.#zookeeper = zookeeper;
     this.#machine = machine;
     this.#components = components;
     this.#secureContext = trusting(() => machine.access.ca);
@@ -105,8 +111,9 @@ export class HealthMonitor {
     this.#histories.delete(name);
   }
 
-  close(): Promise<void> {
-    return this.#loops.stop();
+  async close(): Promise<void> {
+    await this.#loops.stop();
+    for (const { pool } of this.#connections.values()) pool.destroy();
   }
 
   /** Undefined if the agent does not use Docker. */
@@ -136,7 +143,7 @@ export class HealthMonitor {
       const component = this.#components().find((one) => one.name === name);
       if (!component) return void this.#histories.delete(name);
       const [history, address, { send, hasTls }] = [this.#historyOf(component), this.#addressOf(name), probes[name]];
-      if (address) await this.#probe(history, { address, send, secureContext: hasTls && this.#secureContext() });
+      if (address) await this.#probe(name, history, { address, send, secureContext: hasTls && this.#secureContext() });
       else history.responded(undefined, performance.now());
     });
   }
@@ -146,7 +153,7 @@ export class HealthMonitor {
       if (this.#dockerSocket === undefined) return;
       // /info starts several programs, so it is requested only once for each start of the engine.
       const path = this.#docker.isResponding ? "/_ping" : "/info";
-      const { DockerRootDir: root } = await this.#probe(this.#docker, {
+      const { DockerRootDir: root } = await this.#probe("docker", this.#docker, {
         address: { path: this.#dockerSocket },
         send: { method: "GET", path },
       });
@@ -183,14 +190,28 @@ export class HealthMonitor {
   }
 
   /** Records the result of a probe, and returns the fields of its response. */
-  async #probe(history: DaemonHistory, target: ProbeTarget): Promise<Readonly<Record<string, unknown>>> {
+  async #probe(
+    name: ComponentName | "docker",
+    history: DaemonHistory,
+    target: ProbeTarget,
+  ): Promise<Readonly<Record<string, unknown>>> {
     const sentMs = performance.now();
-    const result = await probe(target, this.#loops.signal, history.verdict(sentMs).kind === "unresponsive");
+    const connection = this.#connections.get(name) ?? new KeptConnection();
+    this.#connections.set(name, connection);
+    const isKept = connection.keepUnlessDue(history.isResponding);
+    const known = isKept && name === "zookeeper" ? await this.#zookeeper?.session.read() : undefined;
+    const result: ProbeResult = known
+      ? { kind: "responded", body: "" }
+      : await probe({ ...target, pool: connection.pool }, this.#loops.signal, history.verdict(sentMs).kind === "unresponsive");
     if (result.kind !== "responded") {
       history.failed(result, sentMs, performance.now());
       return {};
     }
-    if (target.send === "srvr") this.onZooKeeperProbed(result.body);
+    if (name === "zookeeper") {
+      const state = known ?? parseServerState(result.body);
+      this.#zookeeper?.session.follow(state.mode);
+      this.#zookeeper?.observe(state);
+    }
     const parsed = result.body.startsWith("{") ? parseJsonText(result.body) : undefined;
     const fields = parsed?.ok ? (parsed.value as Record<string, unknown>) : {};
     history.responded(lostSourceOf(fields), performance.now());
@@ -216,6 +237,21 @@ export class HealthMonitor {
     const directory = join(this.#machine.layout.workDir("agent"), "damaged-checkpoints");
     const text = `The agent has repaired a damaged checkpoint. Its volumes were kept, and its tasks were restarted. Check the disk, and then delete ${directory}`;
     return existsSync(directory) ? [{ code: "checkpointRepaired", text }] : [];
+  }
+}
+
+/** Only a new connection shows whether a daemon still accepts clients, and has a valid certificate. */
+class KeptConnection {
+  pool = new ConnectionPool();
+  readonly #firewall = new KernelChanges("iptables");
+  #openedMs = -Infinity;
+
+  /** Closes the connection after a failure, a change of the firewall, or a minute. @returns whether it stays */
+  keepUnlessDue(hasWorked: boolean): boolean {
+    if (!this.#firewall.take() && hasWorked && performance.now() - this.#openedMs < maxConnectionAgeMs) return true;
+    this.pool.destroy();
+    [this.pool, this.#openedMs] = [new ConnectionPool(), performance.now()];
+    return false;
   }
 }
 

@@ -1,14 +1,16 @@
-/** The requests that test the daemons of this machine. Each opens a new connection, as a new client would. */
+/** The requests that test the daemons of this machine. */
 import { request } from "node:http";
-import { connect, type Socket } from "node:net";
+import { connect, Socket } from "node:net";
 import { connect as connectTls, type SecureContext } from "node:tls";
+import { type ConnectionPool, hadStaleConnection } from "@mesolite/net";
 import { retiringHeader } from "@mesolite/service";
-import { connectResuming } from "./connect-resuming.ts";
 
 export interface ProbeTarget {
   readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
   /** Has the cluster's CA. Absent for a port without TLS. */
   readonly secureContext?: SecureContext;
+  /** Default: a new connection. */
+  readonly pool?: ConnectionPool;
   /** An HTTP request, or a command of ZooKeeper. */
   readonly send: { readonly method: string; readonly path: string } | "srvr";
 }
@@ -33,17 +35,23 @@ const maxBodyLength = 256 * 1024;
  * to hang. The result is `hung` even if a response arrives in that time
  */
 export function probe(target: ProbeTarget, signal: AbortSignal, lingers = false): Promise<ProbeResult> {
-  const { address, send } = target;
+  const { send, pool } = target;
   return new Promise((resolve) => {
-    const socket = open(target);
-    let isLate = false;
+    /** Undefined for a connection from the pool. */
+    let socket: Socket | undefined;
+    let [isLate, isFinished] = [false, false];
+    const sent =
+      send === "srvr"
+        ? (socket = open(target))
+        : request({ ...target.address, ...send, agent: pool, createConnection: () => (socket = open(target)) });
     const finish = (result: ProbeResult): void => {
+      isFinished = true;
       resolve(isLate ? { kind: "hung" } : result);
       clearTimeout(timer);
       signal.removeEventListener("abort", timeOut);
-      socket.destroy();
+      setImmediate(() => sent.destroy()); // By then, a complete response has returned its connection to the pool.
     };
-    const timeOut = (): void => finish({ kind: socket.connecting ? "blocked" : "hung" });
+    const timeOut = (): void => finish({ kind: socket?.connecting ? "blocked" : "hung" });
     const fail = ({ code, message }: NodeJS.ErrnoException): void =>
       finish(code === "ECONNREFUSED" || code === "ENOENT" ? { kind: "closed" } : { kind: "failed", message });
     const read = (stream: NodeJS.ReadableStream): void => {
@@ -56,26 +64,24 @@ export function probe(target: ProbeTarget, signal: AbortSignal, lingers = false)
       });
     };
     let timer = setTimeout(() => {
-      if (!lingers || socket.connecting) return timeOut();
+      if (!lingers || socket?.connecting) return timeOut();
       isLate = true;
       timer = setTimeout(timeOut, lingerMs);
     }, timeoutMs);
     signal.addEventListener("abort", timeOut);
-    socket.on("error", fail);
-    if (send === "srvr") {
-      socket.write(send);
-      read(socket);
-    } else
-      request({ ...address, ...send, createConnection: () => socket }, (response) =>
-        retiringHeader in response.headers ? finish({ kind: "closed" }) : read(response),
-      )
-        .on("error", fail)
-        .end();
+    if (sent instanceof Socket) {
+      sent.write("srvr");
+      return read(sent);
+    }
+    sent.on("response", (response) => (retiringHeader in response.headers ? finish({ kind: "closed" }) : read(response)));
+    sent.on("error", (error) => {
+      if (!isFinished && hadStaleConnection(sent, error)) resolve(probe(target, signal, lingers));
+      fail(error);
+    });
+    sent.end();
   });
 }
 
-function open({ address, secureContext, send }: ProbeTarget): Socket {
-  if (!secureContext) return connect(address);
-  // Whether a JVM accepts a session more than once depends on its version.
-  return send === "srvr" ? connectTls({ ...address, secureContext }) : connectResuming(address, secureContext);
+function open({ address, secureContext }: ProbeTarget): Socket {
+  return secureContext ? connectTls({ ...address, secureContext }) : connect(address);
 }

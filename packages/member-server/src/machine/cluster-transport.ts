@@ -1,10 +1,10 @@
 /** HTTPS requests to the machines of a cluster. They depend only on the cluster's CA, and not on the process's TLS settings. */
 import { X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { type Agent, request, type RequestOptions } from "node:https";
+import { Agent, request, type RequestOptions } from "node:https";
 import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
 import { clusterApiPath, type Transport } from "@mesolite/client";
-import { masterUnit } from "@mesolite/net";
+import { hadStaleConnection, masterUnit } from "@mesolite/net";
 
 export interface ClusterTransportOptions {
   /** The only trusted CAs, in PEM format. A transport that may outlive a key rotation needs a function. */
@@ -14,7 +14,7 @@ export interface ClusterTransportOptions {
   readonly maxResponseBytes?: number;
   /** The source address of the connections. */
   readonly localAddress?: string;
-  /** Keeps connections open. It must not be shared with a transport that has other options. */
+  /** Keeps the connections of all requests open, and not only those of reads. It must not be shared with a transport that has other options. */
   readonly agent?: Agent;
 }
 
@@ -25,10 +25,11 @@ export function clusterTransport(options: ClusterTransportOptions): Transport {
     (allowsAgents || certificate.subject.OU === masterUnit
       ? undefined
       : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
-  const secureContext = trusting(typeof ca === "string" ? () => ca : ca);
-  const tls = { localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
-  return async ({ method, url, headers, body, signal, onAccepted }) => {
-    const response = await send(url, { ...tls, secureContext: secureContext(), method, headers, signal }, body, onAccepted);
+  return async ({ method, url, headers, body, signal, isRepeatable = false, onAccepted }) => {
+    const { secureContext, pools } = trustOf(typeof ca === "string" ? ca : ca());
+    const pool = agent ?? (isRepeatable && pools[allowsAgents ? "any" : "masters"]);
+    const tls = { localAddress, secureContext, rejectUnauthorized: true, checkServerIdentity: check };
+    const response = await send(url, { ...tls, agent: pool, isRepeatable, method, headers, signal }, body, onAccepted);
     return {
       status: response.statusCode ?? 0,
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
@@ -39,12 +40,23 @@ export function clusterTransport(options: ClusterTransportOptions): Transport {
 
 /** Returns a function that returns the TLS context for the current CAs. */
 export function trusting(currentCa: () => string): () => SecureContext {
-  let cached: { readonly ca: string; readonly context: SecureContext } | undefined;
-  return () => {
-    const ca = currentCa();
-    if (cached?.ca !== ca) cached = { ca, context: createSecureContext({ ca }) };
-    return cached.context;
-  };
+  return () => trustOf(currentCa()).secureContext;
+}
+
+interface Trust {
+  readonly secureContext: SecureContext;
+  readonly pools: Readonly<Record<"any" | "masters", Agent>>;
+}
+
+/** By CA. Only a key rotation adds entries. */
+const trusts = new Map<string, Trust>();
+/** A resumed session would skip the check of the certificate. The servers close an idle connection after 30 s. */
+const newPool = (): Agent => new Agent({ keepAlive: true, maxFreeSockets: 4, maxCachedSessions: 0, timeout: 25_000 });
+
+function trustOf(ca: string): Trust {
+  const trust = trusts.get(ca) ?? { secureContext: createSecureContext({ ca }), pools: { any: newPool(), masters: newPool() } };
+  trusts.set(ca, trust);
+  return trust;
 }
 
 async function* limited(body: AsyncIterable<Uint8Array>, maxBytes: number): AsyncGenerator<Uint8Array> {
@@ -80,14 +92,17 @@ export async function fetchCa(url: string, timeoutMs = 5_000): Promise<{ readonl
 
 function send(
   url: string,
-  options: RequestOptions & { readonly secureContext?: SecureContext },
+  options: RequestOptions & { readonly secureContext?: SecureContext; readonly isRepeatable?: boolean },
   body?: string,
   onAccepted?: () => void,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
     if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
+    let mayRepeat = options.isRepeatable;
+    sent.once("response", () => (mayRepeat = false));
     sent.on("error", (error) => {
+      if (mayRepeat && hadStaleConnection(sent, error)) return resolve(send(url, { ...options, agent: false }, body, onAccepted));
       // The client recognizes a failed verification by this name, and then knows that it can retry a write on another server.
       const isUnverified = Boolean((sent.socket as { authorizationError?: unknown } | null)?.authorizationError);
       reject(isUnverified ? Object.assign(error, { name: "TlsProblem" }) : error);

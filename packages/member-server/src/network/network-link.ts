@@ -4,6 +4,7 @@ import { json } from "node:stream/consumers";
 import type { AddressUsage, ClusterWarning, LinkReport, LinkRequest } from "@mesolite/api";
 import { linkEchoAddress } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
+import { KernelChanges } from "@mesolite/host-network";
 import { firstOverlap, type LinkPeer, overlapText, rangeFullText } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import type { Identity } from "../machine/identity.ts";
@@ -38,6 +39,7 @@ export class NetworkLink {
   readonly device: WireGuardDevice;
   readonly #options: Options;
   readonly #probe = new LinkProbe();
+  readonly #routeChanges = new KernelChanges("routes");
   #checked: { readonly inputs: string; readonly untilMs: number } | undefined;
   /** Defined while the device works. */
   #request: LinkRequest | undefined;
@@ -138,12 +140,13 @@ export class NetworkLink {
     const [inputs, own, range] = [this.#inputs, this.#own, replica.view.network?.range];
     const peers = own ? connectedPeers(replica.view).filter(({ name }) => name !== identity.config.name) : [];
     const isNew = !this.device.exists;
+    const hasChanged = this.#routeChanges.take() || isNew || this.#checked?.inputs !== inputs || !this.#request;
     try {
-      const request = await this.device.ensure(peers);
+      const request = await this.device.ensure(peers, hasChanged ? undefined : this.#request?.mtu);
       // The peers still use their previous sessions, which the first datagram from the new device replaces.
       if (isNew) this.#followed = undefined;
       if (isNew) log.info(`Started the link of the cluster network (${this.device.implementation})`);
-      this.#overlap = range && (await this.#findOverlap(range, own !== undefined));
+      if (hasChanged) this.#overlap = range && (await this.#findOverlap(range, own !== undefined));
       // The routes of the cluster network would cut the machine off from those addresses.
       if (this.#overlap && !own) throw new Error(this.#overlap);
       [this.#request, this.#failure] = [request, undefined];

@@ -44,9 +44,10 @@ export class WireGuardDevice {
 
   /**
    * Creates the device if it is missing, and changes only what differs, so that the sessions with the other peers continue.
+   * @param knownMtu the previous result, if neither a device nor a peer has changed since
    * @returns the values that the other machines need
    */
-  async ensure(peers: readonly ConnectedPeer[]): Promise<LinkRequest> {
+  async ensure(peers: readonly ConnectedPeer[], knownMtu?: number): Promise<LinkRequest> {
     const [host, name, { layout, config }] = [this.#host, this.#name, this.#machine];
     if (!this.exists) await this.#create();
     const dump = (await host.run("wg", "show", name, "dump")).trim().split("\n");
@@ -57,9 +58,9 @@ export class WireGuardDevice {
       await host.run("wg", "set", name, ...changes.slice(start, start + peersPerCommand).flat());
     const key = await this.#publicKey();
     if (currentKey !== key) await host.run("wg", "set", name, "private-key", layout.linkKey);
-    const mtu = await this.#ownMtu();
+    const mtu = knownMtu ?? (await this.#ownMtu());
     // Containers keep the MTU of their own machine, and learn of a smaller one through ICMP.
-    await this.#bringUp(Math.min(mtu, ...peers.map((peer) => peer.mtu)));
+    if (knownMtu === undefined) await this.#bringUp(Math.min(mtu, ...peers.map((peer) => peer.mtu)));
     const port = String(config.ports.cluster);
     if (currentPort !== port)
       await host.run("wg", "set", name, "listen-port", port).catch((error: Error) => {

@@ -19,7 +19,6 @@ import type { Replica } from "../store/replica.ts";
 import { keepTeamsInSync } from "../teams/role-shares.ts";
 import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
 import { type ManagedZooKeeper, maxStateAgeMs } from "../zookeeper/managed-zookeeper.ts";
-import { parseServerState } from "../zookeeper/server-mode.ts";
 import type { Daemons } from "./daemons.ts";
 import { Loops } from "../loops.ts";
 import type { MachineCertificate } from "./machine-certificate.ts";
@@ -130,7 +129,7 @@ export class Synchronizer {
   }
 
   #startMaster(master: MasterContext): void {
-    const { replica, daemons, link, settings, monitor } = this.#options;
+    const { replica, daemons, link, settings } = this.#options;
     const { store, ensemble, machines, config } = master;
     const loops = this.#loops;
     store.onChange = loops.start("read the cluster state", this.#interval(2_000), async () => {
@@ -152,10 +151,7 @@ export class Synchronizer {
       if (daemons.areRunning) this.#becomeReady();
     });
     replica.onChange(updateMembership);
-    if (ensemble) {
-      ensemble.onModeChange = updateMembership;
-      monitor.onZooKeeperProbed = (response) => ensemble.observe(parseServerState(response));
-    }
+    if (ensemble) ensemble.onModeChange = updateMembership;
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
     loops.start("send this master's address to the other machines", this.#interval(5_000), async (signal) => {
       if (replica.isMember && store.hasQuorum) await machines.sendHints(signal);

@@ -36,6 +36,7 @@ import { rootAcl, superuserLogins } from "./logins.ts";
 import { ensureCertificates } from "./server-certificates.ts";
 import { ServerFiles, type Settings, timeSuffix } from "./server-files.ts";
 import { isServing, readServerState, type ServerMode, type ServerState } from "./server-mode.ts";
+import { ServerSession } from "./server-session.ts";
 import { serverProcess, serverSettings } from "./server-settings.ts";
 import { parseZooKeeperFlags, type ZooKeeperFlags } from "./zookeeper-flags.ts";
 
@@ -67,6 +68,8 @@ const checkProgram = fileURLToPath(programBeside(import.meta.url, "check-zookeep
 /** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
 export class ManagedZooKeeper {
   readonly data: ServerData;
+  /** The health monitor opens it. */
+  readonly session = new ServerSession(() => this.#connect([clientAddressOf(this.#options.config)]));
   /** Called when a request finds the server in another mode than the previous one did. */
   onModeChange = (): void => {};
   readonly #options: ManagedZooKeeperOptions;
@@ -158,7 +161,6 @@ export class ManagedZooKeeper {
     if (performance.now() - this.#progressAtMs < progressIntervalMs) return;
     const signature = await this.#files.databaseSignature();
     const { zxid, atMs } = this.#lastMode;
-    // Each request costs a TLS handshake, which is most of an idle server's CPU time.
     const isUnchanged = signature !== undefined && isDeepStrictEqual(this.#recorded, { zxid, signature });
     if (!isUnchanged || performance.now() - atMs >= maxStateAgeMs) await this.#recordProgressNow(signature);
   }
@@ -331,7 +333,8 @@ export class ManagedZooKeeper {
   }
 
   async #readState(): Promise<ServerState> {
-    const state = await readServerState(clientAddressOf(this.#options.config), this.#secureContext());
+    const state =
+      (await this.session.read()) ?? (await readServerState(clientAddressOf(this.#options.config), this.#secureContext()));
     this.observe(state);
     return state;
   }

@@ -39,6 +39,10 @@ export class Driver {
     this.#listener = listener;
   }
 
+  get lastZxid(): bigint {
+    return this.#session.lastZxid;
+  }
+
   safeForMs(): number {
     return this.#session.safeForMs(this.#monotonicMs());
   }

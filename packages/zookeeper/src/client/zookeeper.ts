@@ -93,6 +93,11 @@ export class ZooKeeper {
     return this.#key;
   }
 
+  /** The last transaction that the server had applied when it sent its latest reply. */
+  get lastZxid(): bigint {
+    return this.#driver.lastZxid;
+  }
+
   /** Why the last connection or connection attempt failed, for logging during an outage. */
   get lastFault(): string | undefined {
     return this.#driver.lastFault;

@@ -75,6 +75,10 @@ export class Session {
     this.#window = new RequestWindow(config.maxInFlight);
   }
 
+  get lastZxid(): bigint {
+    return this.#lastZxid;
+  }
+
   /** Returns how long the session is guaranteed to stay alive, or 0 if it may have expired. Check it right before acting. */
   safeForMs(nowMs: number): number {
     if (this.#link.kind === "ended" || this.#heartbeat.safeUntilMs === undefined || this.#atRisk) return 0;

@@ -3,6 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { readdir, realpath, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { daemonUids } from "@mesolite/base/daemons";
+import { KernelChanges } from "@mesolite/host-network";
 import { type HostFacts, hostFactsVariable, readFirewallRules, SshPorts } from "@mesolite/service";
 import type { Layout } from "../../machine/layout.ts";
 import { readRegularFile, writeIfChanged } from "../../machine/machine-files.ts";
@@ -25,6 +26,8 @@ export class ProxyFiles {
   readonly #factsFile: string;
   readonly #ssh = new SshPorts();
   readonly #enqueue = serialQueue();
+  readonly #firewallChanges = new KernelChanges("iptables");
+  #firewallRules = "";
   #sources: readonly string[] = [];
   #signature: string | undefined;
   #factsAtMs = -Infinity;
@@ -92,7 +95,8 @@ export class ProxyFiles {
   async #writeFacts(): Promise<void> {
     if (performance.now() - this.#factsAtMs < factsIntervalMs && existsSync(this.#factsFile)) return;
     this.#factsAtMs = performance.now();
-    const facts: HostFacts = { sshPorts: await this.#ssh.read(), firewallRules: await readFirewallRules() };
+    if (this.#firewallChanges.take()) this.#firewallRules = await readFirewallRules();
+    const facts: HostFacts = { sshPorts: await this.#ssh.read(), firewallRules: this.#firewallRules };
     await writeOrKeep(this.#factsFile, JSON.stringify(facts));
   }
 
