@@ -59,8 +59,12 @@ const longUnitTests = readFileSync("tests/long-unit-tests.txt", "utf8").match(/^
 /** `vi.mock` would leak through the module cache that the unit tests share, so these run with the smoke tests. */
 const mockingTests = ["packages/host-network/src/network/{host-firewall,local-subnet}.test.ts"];
 
+/** Most code under test runs only briefly, and no core is idle. These options save a fifth of a simulation's CPU time. */
+const execArgv = ["--max-semi-space-size=32", "--no-turbo-inlining", "--single-threaded-gc"];
+
 const unit = {
   tags,
+  execArgv,
   // Test files share one process per core and its module cache, because loading the modules takes longer than most tests.
   isolate: false,
   maxWorkers: availableParallelism(),
@@ -75,6 +79,7 @@ const unit = {
 
 const realServers = {
   tags,
+  execArgv,
   globalSetup: ["tests/support/cgroup-cleanup.ts", "tests/support/network-cleanup.ts"],
   // The machine may be shared, so a failed test is retried once. The summary lists every test that needed the retry.
   retry: 1,
@@ -84,6 +89,11 @@ const realServers = {
   // The summary shows only the assertion message, so it must be long enough to include a browser's error.
   chaiConfig: { truncateThreshold: 500 },
 };
+
+/** Each file has its own cluster. A step changes that cluster, so it cannot be retried. */
+const acceptance = { ...realServers, retry: 0, testTimeout: 500_000 };
+/** Two clusters with one master each can share the machine, whereas one with three masters needs all of it. */
+const smallClusters = "changes|small-cluster";
 
 export default defineConfig({
   resolve,
@@ -139,7 +149,7 @@ export default defineConfig({
           // The files share one process, so that the simulator is loaded and optimized only once.
           isolate: false,
           maxConcurrency: availableParallelism(),
-          execArgv: ["--max-semi-space-size=32"], // Simulations allocate quickly, and spend less time in garbage collection this way.
+          execArgv,
           testTimeout: 2_400_000,
           setupFiles: ["tests/support/seed.ts"],
         },
@@ -155,6 +165,7 @@ export default defineConfig({
           exclude: [...needTheMachine, ...smokeTests],
           // These tests mostly wait, and each has its own servers, engines and namespaces.
           maxWorkers: 3,
+          isolate: false, // Loading the modules again would take each file several seconds.
           sequence: { groupOrder: 1 },
         },
       },
@@ -174,15 +185,24 @@ export default defineConfig({
         resolve,
         ssr,
         plugins,
-        // Each file has its own cluster, which needs the whole machine. A step changes that cluster, so it cannot be retried.
         test: {
-          ...realServers,
+          ...acceptance,
           name: "acceptance",
-          include: ["tests/acceptance/*.test.ts"],
+          include: [`tests/acceptance/!(${smallClusters}).test.ts`], // `exclude` would override that of the command line.
           fileParallelism: false,
-          retry: 0,
-          testTimeout: 500_000,
           sequence: { groupOrder: 3 },
+        },
+      },
+      {
+        resolve,
+        ssr,
+        plugins,
+        test: {
+          ...acceptance,
+          name: "acceptance-small",
+          include: [`tests/acceptance/@(${smallClusters}).test.ts`],
+          maxWorkers: 2,
+          sequence: { groupOrder: 5 },
         },
       },
     ],

@@ -22,12 +22,12 @@ const suites = {
   smoke: ["smoke"],
   sim: ["sim"],
   system: ["system*"],
-  acceptance: ["acceptance"],
+  acceptance: ["acceptance*"],
 };
 const levels = {
   fast: ["unit", "smoke"],
   system: ["unit-long", "sim", "system*"],
-  acceptance: ["acceptance"],
+  acceptance: ["acceptance*"],
   slow: ["unit", "unit-long", "sim", "system*"],
 };
 
@@ -38,7 +38,7 @@ const wanted = words.filter((word) => word !== "--no-skips" && word !== "--no-si
 const isWholeLevel = wanted.length === 0;
 const projects = selectProjects().filter((project) => project !== "sim" || !words.includes("--no-sim"));
 const rootOnDebian = process.getuid?.() === 0 && existsSync("/etc/debian_version");
-const needsServers = level !== "fast" && (projects.includes("system*") || projects.includes("acceptance"));
+const needsServers = level !== "fast" && (projects.includes("system*") || projects.includes("acceptance*"));
 const maySetUp = needsServers && rootOnDebian && process.env.MESOLITE_TEST_SETUP !== "0";
 if (isSlowSuite && wanted.length === 0) wanted.push(...testFilesWith(/tags: \["slow"\]|@module-tag slow/));
 if (level === "system" && isWholeLevel) wanted.push(...testFilesWith(/^(?![^]*@module-tag slow)/));
@@ -112,7 +112,7 @@ async function runProject(
       "--project",
       project,
       `--tagsFilter=${isSlow ? "slow" : "!slow"}`,
-      `--reporter=${project === "acceptance" ? "verbose" : "default"}`,
+      `--reporter=${project === "acceptance*" ? "verbose" : "default"}`,
       "--reporter=./scripts/test-reporter.mjs",
       "--passWithNoTests", // A FILE argument matches in only one project. `report` fails if no test ran at all.
       ...filters,

@@ -22,9 +22,10 @@ export const logged: string[] = [];
 
 /** Call this once per test file. It starts the servers before the first test and cleans up after each test. */
 export function useEnsemble(): void {
+  let own: Ensemble | undefined;
   beforeEach(async (context) => {
     need(context, "zookeeper");
-    ensemble ??= await startEnsemble(3, {
+    ensemble = own ??= await startEnsemble(3, {
       properties: { "zookeeper.enforceQuota": "true" },
       maxSessionTimeoutMs: stableSessionTimeoutMs,
     });
@@ -36,7 +37,7 @@ export function useEnsemble(): void {
   });
 
   afterAll(async () => {
-    await ensemble?.stop();
+    await own?.stop();
   });
 }
 
