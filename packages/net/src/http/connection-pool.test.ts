@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { fetchText } from "./open-url.ts";
+import { fetchText, openUrl } from "./open-url.ts";
 
 /** Starts a server that responds with its number of connections, and closes the connection on the listed requests. */
 async function setUp(dropped: readonly number[] = []) {
@@ -37,4 +37,15 @@ test("a write has its own connection, and is never repeated", async () => {
   const send = await setUp([3]);
   expect([await send(), await send("http", { json: "{}" })]).toEqual(["1", "2"]);
   await expect(send("http", { json: "{}" })).rejects.toThrow("socket hang up");
+});
+
+test("aborting a response that has arrived, but is unread, causes no unhandled error", async () => {
+  const server = createServer((_, response) => response.end("unread"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const [url, abort] = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`, new AbortController()];
+  const response = await openUrl(url, { signal: abort.signal });
+  await response[Symbol.asyncIterator]().next();
+  abort.abort();
+  expect((await fetchText(url)).text).toBe("unread");
 });
