@@ -22,12 +22,19 @@ export class ConnectionPool extends Agent {
     options: ClientRequestArgs,
     done: (error: Error | null, socket: Duplex) => void,
   ): Duplex | null | undefined {
-    return options.createConnection ? options.createConnection(options, done) : connect(options as NetConnectOpts);
+    if (!options.createConnection) return guarded(connect(options as NetConnectOpts));
+    return guarded(options.createConnection(options, (error, socket) => done(error, guarded(socket))));
   }
 
   override keepSocketAlive(socket: Duplex): boolean {
     return Object.keys(this.freeSockets).length < maxServers && Boolean(super.keepSocketAlive(socket));
   }
+}
+
+/** If a request is aborted just as its response ends, Node.js removes its own listener before the socket emits the error. */
+function guarded<Socket extends Duplex | null | undefined>(socket: Socket): Socket {
+  socket?.on("error", () => {});
+  return socket;
 }
 
 /** Whether a request without a response has failed because its connection had been closed while it was idle. */
