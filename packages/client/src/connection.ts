@@ -151,14 +151,13 @@ export class Connection {
       throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
     }
     const { locator } = this.#options;
-    const send = (url: string, given?: AbortSignal): Promise<OpenResponse> => {
-      const signal = given && options.signal ? AbortSignal.any([given, options.signal]) : (given ?? options.signal);
-      return this.#followRedirects(parseServer(url), method, target, { ...options, signal });
-    };
+    const send = (url: string, signal = options.signal): Promise<OpenResponse> =>
+      this.#followRedirects(parseServer(url), method, target, { ...options, signal });
+    const isPlainRead = method === "GET" && isReadOnly(method, options) && !options.signal;
     // oxlint-disable-next-line no-unmodified-loop-condition -- with a locator, the loop returns or throws.
     for (let retries = 0; locator; retries++) {
       try {
-        const early = retries === 0 && method === "GET" && isReadOnly(method, options) ? locator.read?.(send) : undefined;
+        const early = retries === 0 && isPlainRead ? locator.read?.(send) : undefined;
         return await read(await (early ?? locator.locate().then(send)));
       } catch (error) {
         const isSafe = error instanceof ClientError && error.isTransient && (error.isUnsent || isReadOnly(method, options));
