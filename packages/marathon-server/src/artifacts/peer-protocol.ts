@@ -36,7 +36,6 @@ export class RemoteReplica implements Replica {
   readonly #origin: string;
   readonly #identity: PeerIdentity;
   readonly #signal: AbortSignal;
-  /** The inventory is polled every few seconds. */
 
   constructor(url: string, identity: PeerIdentity, signal: AbortSignal) {
     ({ host: this.address, origin: this.#origin } = new URL(url));

@@ -99,6 +99,8 @@ function send(
   return new Promise((resolve, reject) => {
     const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
     if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
+    // If a request is aborted just as its response ends, Node.js removes its own listener before the socket emits the error.
+    sent.once("socket", (socket) => sent.reusedSocket || socket.on("error", () => {}));
     let mayRepeat = options.isRepeatable;
     sent.once("response", () => (mayRepeat = false));
     sent.on("error", (error) => {
