@@ -151,6 +151,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       artifacts: flags.marathon.length === 0 ? undefined : artifactClientOf(flags, log),
     },
     containerLogger: containerLoggerFlag(flags, modules, log),
+    proxyAdminUrl: flags.proxy_admin_url?.replace(/\/$/, ""),
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),
     log,
   };
@@ -201,6 +202,7 @@ function configOf(flags: AgentServerFlags, workDir: string): AgentConfig {
     executorReregistrationTimeoutMs: flags.executor_reregistration_timeout,
     gcDelayMs: flags.gc_delay,
     gcDiskHeadroom: flags.gc_disk_headroom,
+    gcDiskMargin: flags.gc_disk_margin,
     diskWatchIntervalMs: flags.disk_watch_interval,
     reconfigurationPolicy: flags.reconfiguration_policy,
     recover: flags.recover === "kill_tasks" ? "endTasks" : flags.recover,

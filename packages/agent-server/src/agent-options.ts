@@ -56,6 +56,7 @@ export interface AgentOptions {
   /** The path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
   readonly flagTexts: ReadonlyMap<string, string>;
+  readonly proxyAdminUrl?: string | undefined;
   /** The authorization rules. If absent, every request is allowed. */
   readonly acls?: Reloading<Acls> | undefined;
   /** The credentials behind `auth`. */

@@ -211,6 +211,21 @@ export const agentFlags = [
   flag("gc_disk_headroom", "double", "0.1", "Fraction of the disk to keep free by deleting old sandboxes early", {
     meaning: inRange(0, 1, "a fraction from 0.0 to 1.0"),
   }),
+  flag(
+    "gc_disk_margin",
+    "double",
+    "1",
+    "Sandboxes are kept for all of --gc_delay while this fraction of the disk is free beyond --gc_disk_headroom",
+    {
+      meaning: inRange(0.01, 1, "a fraction from 0.01 to 1.0"),
+    },
+  ),
+  flag(
+    "proxy_admin_url",
+    "string",
+    undefined,
+    "URL of the admin port of this machine's proxy, whose traffic the usage history then includes",
+  ),
   flag("disk_watch_interval", "duration", "1mins", "Interval at which disk usage is checked against --gc_disk_headroom", {
     meaning: watchInterval,
   }),

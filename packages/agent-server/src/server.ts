@@ -187,6 +187,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const streams = new EventStreams(executor.Event);
   const sampler = new UsageSampler({
     dir: `${config.workDir}/usage`,
+    proxyAdminUrl: options.proxyAdminUrl,
     containerizer,
     tasks: () => (core.state.phase === "recovering" ? undefined : measuredTasks(core.state)),
     // The containerizers stamp their measurements with this clock.

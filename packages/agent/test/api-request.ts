@@ -69,7 +69,7 @@ export function handleRequest(request: ApiRequest, context: ApiContext, usage?: 
     const usages = new Map(usage && tasks.map(({ containerId }) => [containerId, usage]));
     const [sample, store] = [takeSample(undefined, tasks, usages, context.nowMs), new UsageStore()];
     store.record(sample, 1);
-    return answer.finish(sample, store);
+    return answer.finish(sample, { day: store, month: new UsageStore("month") });
   }
   if (answer.kind !== "usage") return answer;
   return answer.finish(new Map(answer.containerIds.flatMap((id) => (usage === undefined ? [] : [[id, usage]]))));

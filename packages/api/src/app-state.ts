@@ -71,9 +71,9 @@ export function appState(app: AppStateFacts, queued: QueueFacts | undefined, now
   if (queued && queued.count > 0 && (!isDeploying || lacksOffers(queued, nowMs))) return "waiting";
   if (isDeploying) return "deploying";
   if (instances === 0 && launched === 0) return app.onEveryAgent ? "waiting" : app.schedule ? "scheduled" : "suspended";
-  if (launched >= instances || queued) return "running";
+  if (tasksRunning > 0 && (launched >= instances || queued)) return "running";
   // Instances are missing, but none is queued for launch. They are on unreachable agents, where they may still be running, or they
-  // wait for an earlier step of the deployment, or they are stopping.
+  // wait for an earlier step of the deployment, or they are starting or stopping.
   if (app.tasksUnreachable ?? tasks.some(({ state }) => state === "TASK_UNREACHABLE")) return "unreachable";
   return rollout === "blocked" ? "waiting" : "deploying";
 }

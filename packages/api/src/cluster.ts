@@ -225,6 +225,7 @@ export const whoamiSchema = object(
     ),
     groups: array(string(), "The groups in which a deployer may change apps, or those of a framework account's teams."),
     teams: array(string(), "The teams of those groups. Absent if the responding master runs an older release.").optional(),
+    projects: array(string(), "For a token that is limited to some projects of its team, their names or patterns.").optional(),
   },
   "The caller's identity.",
 );

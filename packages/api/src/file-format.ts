@@ -37,7 +37,7 @@ const references = "docs/reference/app-fields.md, and job-fields.md or pod-field
 export function foreignFormatLines(subject: string, format: ForeignFormat): readonly string[] {
   if (format === "compose")
     return [
-      `${subject} is a Compose file, which only the command line reads.`,
+      `${subject} is a Compose file, which only the command line and "Create, Compose project" in the web UI read.`,
       'Run "mesolite apply compose.yaml" to deploy it, or "mesolite convert compose.yaml" to print the equivalent definitions.',
     ];
   const [name, equivalents] =

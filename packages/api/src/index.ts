@@ -68,4 +68,6 @@ export * from "./volume-backups.ts";
 export type { ImageInspection, KeptImage } from "./images.ts";
 export * from "./notifications.ts";
 export * from "./logins.ts";
+export * from "./logs.ts";
+export * from "./projects.ts";
 export * from "./run-outputs.ts";

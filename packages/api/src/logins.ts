@@ -63,7 +63,15 @@ export const ssoRequestSchema = object(
   "The start of a single sign-on.",
 );
 
+const projects = array(
+  string("The name of a project in the team. It may end with `*`."),
+  "The only projects that the token may see and change.",
+)
+  .max(10)
+  .optional();
+
 export const tokenFields = {
+  projects,
   createdBy: string("The user whose removal also revokes the token."),
   ...lifetime,
   lastUsedAtMs: integer("The last request to a master machine, to within a minute.").optional(),
@@ -84,6 +92,7 @@ export const tokenRequestSchema = object(
   {
     name: tokenName,
     team: string("The default is a deployer's own team.").optional(),
+    projects,
     lifetimeSeconds: integer("The default is 90 days.")
       .min(1)
       .max(366 * 86_400)

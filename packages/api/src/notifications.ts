@@ -19,6 +19,19 @@ export const noticeListSchema = object(
       ),
       "The problems, most severe first.",
     ),
+    releases: array(
+      object(
+        {
+          id: string("The ID of the group."),
+          number: integer("The number of the release."),
+          principal: string("Who made it.").optional(),
+          commit: string("The hash of its commit.").optional(),
+          untilMs: number("When it stops being listed."),
+        },
+        "A release.",
+      ),
+      "The last 20 releases that have succeeded within ten minutes.",
+    ).optional(),
     omitted: integer("The number of further problems."),
     unsettled: array(string(), "The apps and pods that run no instance yet, or whose state is unknown.").optional(),
     leadsMs: number("How long this Marathon has led. A new leader needs some time to find all problems again."),
@@ -49,11 +62,14 @@ export const channelFormats = ["json", "slack", "mail", "heartbeat"] as const;
 const format = enumOf(channelFormats, "`json` is a signed webhook. `heartbeat` gets a request every minute, and no messages.");
 const team = string("The team whose problems the channel receives. Without it, the channel receives all problems.").optional();
 
+const releases = boolean("Whether the channel also gets a message about each successful release.").optional();
+
 export const channelSchema = object(
   {
     name: string("The name of the channel."),
     format,
     team,
+    releases,
     target: string("The server or the recipients. The URL is never returned, because it is a credential."),
     createdBy: string("The principal that added the channel."),
     createdAtMs: integer("When the channel was added."),
@@ -72,6 +88,7 @@ export const channelRequestSchema = object(
     name: string("The default is made from the team and the format.").max(64).optional(),
     format: format.optional(),
     team,
+    releases,
   },
   "A new channel. The default format follows from the URL, and the default team of a deployer is its own.",
 );

@@ -1,5 +1,5 @@
 /** The reasons why Marathon considers a valid change unsafe, and the facts about a Compose project that it needs for them. */
-import { array, boolean, enumOf, type Infer, object, record, string } from "./schema.ts";
+import { array, boolean, enumOf, type Infer, integer, object, record, string } from "./schema.ts";
 
 const objectionCodes = {
   outage: "Working instances would stop, and their replacements cannot run.",
@@ -15,6 +15,8 @@ const objectionCodes = {
   serviceFromOtherFiles: "A service would be removed or replaced by other files than those that deployed it.",
   notFromProject: "The group of a project has members that are not its services.",
   variableUnset: "A variable or env file that a service was deployed with is missing.",
+  variableDiffers: "A local variable has another value than the one that is stored for the project.",
+  expiryAdded: "An existing project would get an expiry.",
 } as const;
 
 const consentSchema = enumOf(["downtime", "dataLoss", "removal", "openAccess"]);
@@ -58,11 +60,30 @@ const serviceInputSchema = object(
 );
 export type ServiceInput = Infer<typeof serviceInputSchema>;
 
+export const revisionSchema = object(
+  {
+    commit: name("The hash of the commit."),
+    branch: name("The branch.").optional(),
+    hasChanges: boolean("Whether the project's directory differed from the commit."),
+  },
+  "The state of the Git checkout that was applied.",
+);
+
 export const projectOriginSchema = object(
   {
     namedBy: enumOf(["directory", "file", "command"], "What chose the name of the project."),
     checkout: array(name("An opaque ID."), "The IDs of the project's directory. Directories that share one are the same.").max(4),
     repository: name("An opaque ID that all clones of the project's directory share.").optional(),
+    revision: revisionSchema.optional(),
+    differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
+      .max(1000)
+      .optional(),
+    expiresInSeconds: integer(
+      "Removes the project with its data after this time. 0 cancels that, and the default changes nothing.",
+    )
+      .min(0)
+      .max(366 * 86_400)
+      .optional(),
     files: array(name("A relative path."), "The Compose files.").max(1000),
     fixedVolumes: array(name("A name."), "The volumes with `name`, which Docker shares between projects.").max(5000),
     services: record(

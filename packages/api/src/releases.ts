@@ -3,7 +3,7 @@ import { timestamp } from "./definition-parts.ts";
 import { definitionsSchema } from "./groups.ts";
 import { array, enumOf, type Infer, integer, object, record, string } from "./schema.ts";
 import { secretValueSchema } from "./secrets.ts";
-import { projectOriginSchema } from "./objections.ts";
+import { projectOriginSchema, revisionSchema } from "./objections.ts";
 
 export const projectsSchema = record(projectOriginSchema, "The groups in `definitions` that are Compose projects, by ID.");
 
@@ -45,7 +45,7 @@ export const releaseRequestSchema = object(
   "Definitions and secrets, which are stored together or not at all.",
 ).named("ReleaseRequest");
 
-const releaseSchema = object(
+export const releaseSchema = object(
   {
     number: integer("The number of the release in its group, from 1."),
     version: timestamp("The time of the release, which is also its version of the root group."),
@@ -54,6 +54,7 @@ const releaseSchema = object(
       ["update", "rollback", "snapshot"],
       "`snapshot`: the definitions that ran before the next release, if no release had deployed them.",
     ),
+    revision: revisionSchema.optional(),
     restores: integer("For a rollback, the release that it returns to.").optional(),
     outcome: enumOf(["deploying", "succeeded", "failed", "cancelled"], "The result of the deployment."),
     reason: string("Why the release failed or was cancelled, in English.").optional(),

@@ -82,6 +82,27 @@ export type AppsUsage = Infer<typeof appsUsageSchema>;
 /** The length of the intervals of the history. */
 export const usageStepMs = 5 * 60_000;
 
+export const usagePeriods = {
+  day: { stepMs: usageStepMs, lengthMs: 86_400_000 },
+  month: { stepMs: 2 * 3_600_000, lengthMs: 30 * 86_400_000 },
+} as const;
+export type UsagePeriod = keyof typeof usagePeriods;
+
+const trafficPointSchema = object({
+  atMs: integer("The start of the interval, in milliseconds since the epoch."),
+  requests: number("The number of HTTP requests."),
+  errors: number("The number of responses with a status from 500."),
+  timed: number("The number of requests without long-lived ones, such as WebSockets."),
+  seconds: number("The total duration of the timed requests."),
+});
+export type TrafficPoint = Infer<typeof trafficPointSchema>;
+
+/** What a proxy has counted for each service since it started. */
+export interface TrafficCounts {
+  readonly startedAtMs: number;
+  readonly services: Readonly<Record<string, readonly [requests: number, errors: number, timed: number, seconds: number]>>;
+}
+
 const pointSchema = object({
   atMs: integer("The start of the interval, in milliseconds since the epoch."),
   allocated: amounts.describe("The average of the allocated CPUs and memory."),
@@ -94,9 +115,10 @@ export const usageHistorySchema = object(
     stepMs: integer("The length of an interval, in milliseconds."),
     untilMs: integer("The current time, in milliseconds since the epoch."),
     points: array(pointSchema, "The intervals that have samples, oldest first."),
+    traffic: array(trafficPointSchema, "The intervals in which the proxies had requests for the app, oldest first.").optional(),
     unavailable: unavailable.optional(),
   },
-  "The resource usage of the last 24 hours.",
+  "The resource usage of the last 24 hours or 30 days.",
 ).named("UsageHistory");
 export type UsageHistory = Infer<typeof usageHistorySchema>;
 

@@ -49,3 +49,4 @@ export * from "./check-output.ts";
 export * from "./named-token.ts";
 export * from "./fair-shares.ts";
 export * from "./run-principal.ts";
+export * from "./pushed-image.ts";

@@ -5,7 +5,8 @@ Deploy
   apply [FILE]         deploy a Compose project, or apps and jobs from JSON or YAML
   plan [FILE]          preview what apply would change
   scale APP COUNT      change the number of instances
-  restart APP          replace all instances
+  restart [APP]        replace all instances, by default of the project in this directory
+  stop, start [APP]    suspend a project or app, and resume it; the data stays
   rollback APP         return to the last healthy version
   remove APP           delete an app with its persistent volumes
   run -- COMMAND       run a one-off command on the cluster
@@ -13,7 +14,7 @@ Deploy
 Inspect
   apps [APP]           list the apps with their state, or show one
   ps [APP]             list the tasks, and where they run
-  logs APP             print the logs; -f follows them
+  logs [APP]           print the logs; -f follows them, and --since 1d includes past instances
   explain APP          show why an app is not running, and how to fix it
   exec APP -- COMMAND  run a command in a container; -it for a shell
 
@@ -25,7 +26,7 @@ Set up a cluster
 
 More commands
   Apps         get, diff, convert, deployments, versions, promote, kill, job, queue
-  Data         volumes, secret, image, registry, artifact, cp
+  Data         volumes, env, secret, image, registry, artifact, cp
   Network      services, networks, port-forward
   Monitoring   notify, top, events, history, usage
   Machines     agents, join-token, leave, drain, undrain, rebalance, volume-disk
@@ -76,6 +77,8 @@ Apps
   versions APP        list the versions of an app, and whether each was ever healthy
   scale APP COUNT     change the number of instances
   restart APP         replace all instances
+  stop [APP]          stop a project or app, and keep its data and its numbers of instances
+  start [APP]         start it again
   kill TASK           replace one instance; --wipe also deletes its persistent volumes
   remove APP          delete an app, pod or job with its persistent volumes; -r deletes a group
   promote APP         promote a canary deployment, replacing the remaining instances
@@ -86,7 +89,8 @@ Persistent volumes
   volumes backup APP  save its data in the backup repository; also restore and backups
   volumes delete ID   destroy a volume that is not in use
 
-Secrets
+Secrets and variables
+  env set NAME        store a variable of a Compose project; also: env list, env get, env unset, env import
   secret set NAME     set a secret from a prompt, standard input or a file; it cannot be read back
   secret              list secrets and the apps and jobs that use them
 

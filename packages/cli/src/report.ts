@@ -26,7 +26,14 @@ export async function report(run: () => Promise<void>): Promise<void> {
     await run();
   } catch (error) {
     if (!(error instanceof Error && "exitStatus" in error && typeof error.exitStatus === "number")) throw error;
-    writeErr(`${error.message}\n`);
+    writeErr(`${inPlainWords(error.message)}\n`);
     process.exit(error.exitStatus);
   }
+}
+
+/** Removes the error codes of Node.js, and the names that ACLs have for the permissions on apps. */
+export function inPlainWords(message: string): string {
+  return message
+    .replace(/(Cannot read (.+): )E[A-Z]+: (.+), \w+(?: '\2')?$/gim, "$1$3")
+    .replace(/Principal ('[^']+') is not authorized for (view|create|update|delete)_apps of/g, "$1 is not authorized to $2");
 }

@@ -13,10 +13,19 @@ export async function serviceId(name: string, marathon: string, accepted: Accept
   return (await import("./compose/resolve-service.ts")).resolveService(name, marathon, accepted, file);
 }
 
-/** Like `serviceId`, for a hook that runs outside the error handling of its command. */
-export async function serviceIdOrExit(name: string, marathon: string, accepted: Accepted): Promise<string> {
-  let id = name;
-  await report(async () => void (id = await serviceId(name, marathon, accepted)));
+/** Like `serviceId`, for a hook that runs outside the error handling of its command. Without a name, it returns the project's ID. */
+export async function idOrExit(
+  name: string | undefined,
+  options: { readonly marathon: string; readonly projectName?: string | undefined },
+  accepted: Accepted,
+): Promise<string> {
+  let id = "";
+  await report(async () => {
+    if (name !== undefined && options.projectName === undefined)
+      return void (id = await serviceId(name, options.marathon, accepted));
+    const { resolveProject, serviceOfProject } = await import("./compose/resolve-service.ts");
+    id = await (name === undefined ? resolveProject(options) : serviceOfProject(name, options));
+  });
   return id;
 }
 

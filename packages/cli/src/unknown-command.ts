@@ -3,11 +3,9 @@ import { nearestNames } from "@mesolite/base";
 /** Hints for command names that are familiar from similar tools. */
 const hints: Readonly<Record<string, string>> = {
   run: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
-  start: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
   deploy: 'use "apply FILE" to create or update apps',
   create: 'use "apply FILE" to create or update apps',
   update: 'use "apply FILE" to create or update apps',
-  stop: 'use "scale APP 0" to stop an app, "remove APP" to delete it, or "job stop JOB" to stop a job',
   kill: 'use "scale APP 0" to stop an app, "restart APP" to replace its instances, or "job stop JOB" to stop a job',
   destroy: 'use "remove APP" to stop and delete an app',
   jobs: 'use "job" to list jobs',

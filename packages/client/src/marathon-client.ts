@@ -17,6 +17,7 @@ import {
   type StreamItem,
   type StreamOptions,
 } from "./event-stream.ts";
+import { searchLogs } from "./log-search.ts";
 import type { Method } from "./transport.ts";
 
 export interface ChangeOptions extends CallOptions {
@@ -200,6 +201,20 @@ export class MarathonClient {
       this.write("POST", `${releasesPath(groupId)}/rollback`, { ...options, query: { to }, body: {} }),
     planRollBack: (groupId: string, { to, ...options }: ReleaseRollbackOptions = {}): Promise<api.Plan> =>
       this.#dryRun("POST", `${releasesPath(groupId)}/rollback`, { ...options, query: { to }, body: {} }),
+  };
+
+  readonly projects = {
+    list: async (options?: CallOptions): Promise<readonly api.Project[]> =>
+      (await this.#get<api.ProjectList>("/v2/projects", options)).projects,
+    /** `stop` and `start` also accept the ID of one app. */
+    change: (id: string, action: ProjectAction, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
+      this.write("POST", `/v2/projects${encodeId(id)}/${action}`, { ...options, body: {} }),
+    plan: (id: string, action: ProjectAction, options?: ChangeOptions): Promise<api.Plan> =>
+      this.#dryRun("POST", `/v2/projects${encodeId(id)}/${action}`, { ...options, body: {} }),
+    variables: (id: string, { values, signal }: CallOptions & { readonly values?: boolean } = {}): Promise<api.VariableList> =>
+      this.connection.get(`/v2/variables${encodeId(id)}`, { signal, query: { values } }),
+    changeVariables: (id: string, body: api.VariableChange, options?: CallOptions): Promise<WriteResult> =>
+      this.write("POST", `/v2/variables${encodeId(id)}`, { ...options, body }),
   };
 
   readonly deployments = {
@@ -486,14 +501,22 @@ export class MarathonClient {
     return { status, body, deploymentId, warnings: warnings.map(([, text = ""]) => text.replace(/\\(.)/g, "$1")) };
   }
 
+  /** The lines of all present and past tasks of an app or group. The agents search their own files. */
+  logs(options: api.LogQuery & CallOptions): AsyncGenerator<api.LogRecord, undefined> {
+    return searchLogs(this.connection, "/v2/logs", options);
+  }
+
   /** The current resource usage of all apps, or of one app, pod or group. Marathon queries the agents of their tasks. */
   resourceUsage({ appId, tasks, signal }: UsageOptions = {}): Promise<api.AppsUsage> {
     return this.connection.get("/v2/usage", { signal, query: { appId, tasks } });
   }
 
   /** The resource usage of an app or pod in the last 24 hours. */
-  usageHistory(appId: string, options?: CallOptions): Promise<api.UsageHistory> {
-    return this.connection.get("/v2/usage/history", { ...options, query: { appId } });
+  usageHistory(
+    appId: string,
+    { period, ...options }: CallOptions & { readonly period?: api.UsagePeriod } = {},
+  ): Promise<api.UsageHistory> {
+    return this.connection.get("/v2/usage/history", { ...options, query: { appId, period } });
   }
 
   #get<T>(path: string, { embed, signal }: EmbedOptions = {}): Promise<T> {
@@ -546,6 +569,8 @@ function encodeVersion(version: string): string {
 const appPath = (id: string): string => `/v2/apps${encodeId(id)}`;
 const podPath = (id: string): string => `/v2/pods${encodeId(id)}`;
 const groupPath = (id: string): string => `/v2/groups${encodeId(id)}`;
+export type ProjectAction = "stop" | "start" | "restart";
+
 const releasesPath = (groupId: string): string => `/v2/releases${encodeId(groupId)}`;
 const secretPath = (name: string): string => `/v2/secrets${encodeId(name)}`;
 const jobPath = (id: string): string => `/v1/jobs/${encodeSegment(id)}`;

@@ -3,6 +3,7 @@ import type { ClusterUsage, OfferExplanation, UsageQuery, UsageReport } from "@m
 import type { agent, master } from "@mesolite/wire";
 import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
 import { reconnecting, recordEvents, type StreamItem, type StreamOptions } from "./event-stream.ts";
+import { searchLogs } from "./log-search.ts";
 
 /** A Mesos message in its JSON form, in which bytes are base64 strings. */
 export type Json<Message> = Message extends Uint8Array
@@ -207,5 +208,10 @@ export class AgentClient extends MesosClient<agent.Call, agent.Response> {
       query,
     });
     return list.tasks ?? [];
+  }
+
+  /** Searches the logs of the tasks of a Marathon. Mesolite only. */
+  logs(options: Parameters<typeof searchLogs>[2]): ReturnType<typeof searchLogs> {
+    return searchLogs(this.connection, "/files/search", options);
   }
 }

@@ -85,9 +85,9 @@ export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
   const project = problems.conclude(() => {
     const loaded = loadProject(input, problems);
-    const { cluster, network, localFiles, externalVolumes, statSecret } = input;
+    const { cluster, network, localFiles, localPathError, externalVolumes, statSecret } = input;
     if (!loaded) return undefined;
-    const converted = convertProject({ ...loaded, cluster, network, localFiles, externalVolumes, statSecret });
+    const converted = convertProject({ ...loaded, cluster, network, localFiles, localPathError, externalVolumes, statSecret });
     return { ...converted, origin: cluster?.hasObjections ? originOf(loaded, input) : undefined, input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };

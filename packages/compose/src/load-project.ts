@@ -68,6 +68,8 @@ export interface ComposeInput extends VariableSources, MountInput {
   readonly projectName?: string | undefined;
   /** The group that contains the project's group. It overrides the other segments of `x-mesolite.id`. */
   readonly parentGroup?: string | undefined;
+  /** The variables that the cluster stores for the project. A local value comes first, and Marathon objects if it differs. */
+  readonly stored?: ReadonlyMap<string, string> | undefined;
   /** Overrides `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
   /** Without it, the result is that for a new project whose images have no volumes. */
@@ -89,6 +91,7 @@ export interface Project extends MountInput {
   /** The services of the active profiles. */
   readonly services: ReadonlyMap<string, Node>;
   readonly variables: Variables;
+  readonly stored?: ComposeInput["stored"];
   readonly readFile: ComposeInput["readFile"];
   readonly cluster?: ComposeInput["cluster"];
   readonly network?: ComposeInput["network"];
@@ -118,7 +121,8 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
     given("COMPOSE_PROJECT_NAME") ||
     (nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) ||
     basename(directory);
-  const variables: Variables = (variable) => (variable === "COMPOSE_PROJECT_NAME" ? name : given(variable));
+  const variables: Variables = (variable) =>
+    variable === "COMPOSE_PROJECT_NAME" ? name : (given(variable) ?? input.stored?.get(variable));
   const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);
   if (problems.hasErrors && !needsOnlyNames) return undefined;
 
@@ -147,7 +151,19 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
     Boolean(input.projectName || input.environment["COMPOSE_PROJECT_NAME"] || (isFromVariable && input.envFiles?.length)) ||
     (naming !== undefined && (naming.file !== files[0].file || naming.variables?.some((one) => given(one)) === true));
   const namedBy = isSelected ? "command" : naming || isFromVariable ? "file" : "directory";
-  return { id, name: stableName, namedBy, directory, workingDirectory, root, services, variables, readFile, problems };
+  return {
+    id,
+    name: stableName,
+    namedBy,
+    directory,
+    workingDirectory,
+    root,
+    services,
+    variables,
+    stored: input.stored,
+    readFile,
+    problems,
+  };
 }
 
 /** Returns the variables that a node can refer to. An included file adds its own. */

@@ -40,6 +40,8 @@ export interface MountInput {
   readonly statSecret?: ((path: string) => AppVolume["secretFile"]) | undefined;
   /** Absent if the cluster cannot store uploads. With `deferred`, mounts of local paths are left to a later conversion. */
   readonly localFiles?: LocalFiles | "deferred" | undefined;
+  /** Without `localFiles`, the reason why no local path can be mounted. */
+  readonly localPathError?: string | undefined;
   /** The Docker volumes that the policy of the project's team allows. Absent outside a team. */
   readonly externalVolumes?: readonly string[] | undefined;
 }

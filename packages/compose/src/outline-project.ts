@@ -6,6 +6,8 @@ import { problemLine, Problems } from "./problems.ts";
 export interface ProjectOutline {
   readonly id: string;
   readonly hasExplicitId: boolean;
+  /** Whether a required variable is missing, or the files have another error. */
+  readonly hasErrors: boolean;
   /** The apps of all profiles, by the name of the service and by the last segment of the ID. */
   readonly appIds: ReadonlyMap<string, string>;
 }
@@ -21,5 +23,5 @@ export function outlineProject(input: ComposeInput): Result<ProjectOutline> {
   const appIds = new Map<string, string>();
   for (const name of services.keys())
     for (const key of [name, appSegmentOf(name)]) appIds.set(key, `${id}/${appSegmentOf(name)}`);
-  return ok({ id, appIds, hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined });
+  return ok({ id, appIds, hasErrors: errors.length > 0, hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined });
 }

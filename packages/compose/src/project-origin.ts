@@ -34,7 +34,15 @@ export function originOf(project: Project, input: ComposeInput): FileOrigin {
     return [`${id}/${appSegmentOf(name)}`, { file, inputs: inputsOf(node, project) }] as const;
   });
   const fixedVolumes = entriesOf(field(root, "volumes")).flatMap(([, volume]) => optionalField(volume, "name", textOf) ?? []);
-  return { directory, namedBy, files, fixedVolumes, services: Object.fromEntries(services) };
+  const differing = [...(input.stored ?? [])].flatMap(([name, value]) => (project.variables(name) === value ? [] : name));
+  return {
+    directory,
+    namedBy,
+    files,
+    fixedVolumes,
+    services: Object.fromEntries(services),
+    ...(differing.length > 0 && { differingVariables: differing }),
+  };
 }
 
 function pathInProject(file: string, { directory, workingDirectory }: Project): string {
@@ -50,6 +58,11 @@ function inputsOf(service: Node, project: Project): ServiceInput[] {
   }
   function addVariable(name: string, node: Node, fields: readonly string[]): void {
     const value = (node.scope?.variables ?? project.variables)(name);
+    if (value && project.stored?.size && !project.stored.has(name) && !inputs.has(name) && !/^(HOME$|PWD$|COMPOSE_)/.test(name))
+      project.problems.warn(
+        node,
+        `${name} comes from your shell or env file, because it is not among the stored variables of ${project.id}`,
+      );
     add({ kind: "variable", name, state: value ? "set" : value === undefined ? "unset" : "empty", fields });
   }
   function addTree(node: Node | undefined, fields: readonly string[]): void {
@@ -72,7 +85,7 @@ function inputsOf(service: Node, project: Project): ServiceInput[] {
   for (const key of ["volumes", "secrets", "configs", "networks"])
     if (field(service, key)) addTree(field(project.root, key), key === "volumes" ? [parameters] : []);
   environmentOf(service, project, ({ node, path, names, variables }) => {
-    const state = project.readFile(path) ? (names.length > 0 ? "set" : "empty") : "unset";
+    const state = names.length > 0 ? "set" : project.readFile(path) ? "empty" : "unset";
     add({ kind: "file", name: pathInProject(path, project), state, fields: names.map((name) => `/env/${name}`) });
     for (const name of variables) addVariable(name, node, []);
   });

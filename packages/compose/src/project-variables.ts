@@ -1,8 +1,9 @@
 /** The variables of a project: those of the command, and then those of its env files. */
 import { join } from "node:path";
+import { err, ok, type Result } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
 import type { Variables } from "./interpolate.ts";
-import type { Position, Problems } from "./problems.ts";
+import { type Position, problemLine, Problems } from "./problems.ts";
 import { type ReadFile, readText } from "./read-file.ts";
 
 export interface VariableSources {
@@ -40,4 +41,17 @@ export function withEnvFiles(outer: Variables, files: readonly string[], reading
     parseEnvFile(file, text, outer, problems, false, values);
   }
   return (name) => outer(name) ?? values.get(name);
+}
+
+/** Returns the variables of one env file, whose references to other variables may also be to `environment`. */
+export function variablesOfFile(
+  file: string,
+  text: string,
+  environment: VariableSources["environment"],
+): Result<ReadonlyMap<string, string>> {
+  const [problems, values] = [new Problems(), new Map<string, string>()];
+  const outer: Variables = (name) => values.get(name) ?? (Object.hasOwn(environment, name) ? environment[name] : undefined);
+  problems.conclude(() => parseEnvFile(file, text, outer, problems, false, values));
+  // A warning means that a value has lost a part, such as the `$word` of a password.
+  return problems.sorted().length > 0 ? err(problems.sorted().slice(0, 20).map(problemLine).join("\n")) : ok(values);
 }

@@ -1,4 +1,5 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
+import { resolve } from "node:path";
 import type { App } from "@mesolite/api";
 import { isSameJson, labelsWith, propertiesOf } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
@@ -66,11 +67,17 @@ export function environmentOf(service: Node, project: Project, onFile?: (file: E
     const options = item.kind === "map" ? item : undefined;
     warnOfOtherKeys(options, ["path", "required", "format"], problems);
     const path = pathOf(options ? requiredField(options, "path") : item);
-    const text = readText(readFile, path, item, optionalField(options, "required", booleanOf));
+    // The stored variables are the project's .env.
+    const isOwn = resolve(project.workingDirectory, path) === resolve(project.directory, ".env");
+    const stored = isOwn && project.stored?.size ? project.stored : undefined;
+    if (isOwn && project.stored?.size === 0 && !options && !readFile(path))
+      throw new InvalidValue(item, `${path} does not exist, and ${project.id} has no variables from "mesolite env import"`);
+    const text = stored ? "" : readText(readFile, path, item, optionalField(options, "required", booleanOf));
     const isRaw = optionalField(options, "format", textOf) === "raw";
     const [earlier, read] = [new Map(onFile && env), new Set<string>()];
     const variables = noting(variablesAt(item, project), read);
     parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);
+    for (const [name, value] of stored ?? []) env.set(name, value);
     onFile?.({ node: item, path, names: [...env.keys()].filter((name) => env.get(name) !== earlier.get(name)), variables: read });
   }
   for (const [name, value] of own) {

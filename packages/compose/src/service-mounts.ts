@@ -294,7 +294,11 @@ export function serviceMountsOf(
 }
 
 /** A cluster that cannot store uploads still gets a small read-only file, as a secret. */
-function localFile({ node, source, isReadOnly }: Mount, { id, readFile, directory, workingDirectory }: Project): StoredFile {
+function localFile(
+  { node, source, isReadOnly }: Mount,
+  { id, readFile, directory, workingDirectory, localPathError }: Project,
+): StoredFile {
+  if (localPathError !== undefined) throw new InvalidValue(node, `cannot mount ${source}: ${localPathError}`);
   const content =
     isReadOnly && !source.startsWith("~") ? readFile(relative(workingDirectory, resolve(directory, source))) : undefined;
   if (!content?.ok || content.value.length > maxSecretBytes)

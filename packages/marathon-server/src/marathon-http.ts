@@ -29,7 +29,9 @@ import { isResponseClosed } from "@mesolite/net/node-internals";
 import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes } from "@mesolite/service";
 import { noticesRoute } from "./explain/notices-route.ts";
 import { auditSubjects } from "./http/audit-subjects.ts";
+import { convertRoute } from "./pasted/convert-route.ts";
 import { reportWatch, type WatchRouteParts, watchServices } from "./services/watch-routes.ts";
+import { logRoute } from "./usage/log-route.ts";
 import { listScrapeTargets } from "./usage/scrape-target-route.ts";
 import { UsageRoutes } from "./usage/usage-routes.ts";
 import { type ContentRouteParts, streamContent } from "./volumes/stream-content.ts";
@@ -110,10 +112,12 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
       openRequests--;
     }
   };
-  const getApi = (request: HttpRequest, target: string): Promise<HttpResponse> => {
-    const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
-    return read({ ...request, method: "GET", path, query, readBody: () => Promise.resolve(new Uint8Array()) });
-  };
+  const getApi = (request: HttpRequest, target: string): Promise<HttpResponse> => read(redirected(request, target));
+  const convertProject = convertRoute(async (request, target, body) => {
+    const inner = redirected(request, target, body);
+    const id = (["inspectImage", "listImages"] as const).find((one) => serverOperations[one].path === inner.path);
+    return (await (id ? handlers[id] : read)(inner)) as HttpResponse;
+  });
   const page = indexPage({ directory: options.pagesDir, plain: parts.page, getApi, log: options.log });
   const logging = new LoggingRoute(options.log);
   const refuse = (request: HttpRequest, action: MarathonAction, part: string): HttpResponse | undefined => {
@@ -145,7 +149,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
         };
   const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
   const forwarded = ({ headers }: HttpRequest): string | undefined => (own ?? headers).authorization;
-  const usage = new UsageRoutes({ state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded });
+  const ofAgents = { state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded };
+  const usage = new UsageRoutes(ofAgents);
   const explainConnection = connectionRoute(parts);
   const watch: Handler = (request) => watchServices(parts, request, caller(request));
   const observe = withinShare(maxObservers, caller, watch);
@@ -164,6 +169,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     watchServices: (request) => (request.query.has("kind") ? watch : observe)(request),
     reportWatch: (request) => reportWatch(parts, request, caller(request)),
     inspectImage: (request) => inspectImage(parts, request, caller(request)),
+    convertProject,
     ...storedImageHandlers(parts, caller),
     explainConnection: (request) => explainConnection(request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
@@ -180,6 +186,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     getAgentFiles: files,
     getAgentStatistics: statistics,
     listNotices: (request) => noticesRoute(parts.state(), parts.nowMs(), request, caller(request)),
+    searchLogs: withinShare(maxLogSearches, caller, logRoute(ofAgents)),
     getUsage: (request) => usage.current(request),
     getUsageHistory: (request) => usage.history(request),
     listScrapeTargets: (request) =>
@@ -203,8 +210,15 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   return acceptClassicBase(app.listener);
 }
 
+/** Returns another request of the same client: a POST if it has a body, and otherwise a GET. */
+function redirected(request: HttpRequest, target: string, body?: unknown): HttpRequest {
+  const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
+  const [method, text] = body === undefined ? ["GET", ""] : ["POST", JSON.stringify(body)];
+  return { ...request, method, path, query, readBody: () => Promise.resolve(Buffer.from(text)) };
+}
+
 /** The limits of one principal. An observer watches the services without being a DNS server or a proxy. */
-const [maxEventStreams, maxObservers] = [1_000, 32];
+const [maxEventStreams, maxObservers, maxLogSearches] = [1_000, 32, 4];
 
 function withinShare(limit: number, caller: (request: HttpRequest) => Caller, openStream: Handler): Handler {
   const shares = new FairShares(limit);

@@ -18,6 +18,7 @@ import { decommission, expungeInstance, retire } from "./instances/update-instan
 import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
 import { resumeScheduledApps } from "./jobs/scheduled-apps.ts";
 import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
+import { resumeExpiries } from "./releases/expire-project.ts";
 import { onBackoffEnded } from "./scaling/launch-backoff.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
 import { onReviveTimer } from "./launch-queue/revive.ts";
@@ -223,6 +224,7 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
     setStartDeadline(turn, active);
   }
   resumeScheduledApps(turn);
+  resumeExpiries(turn);
   setCronTimer(turn);
   resumeDrains(turn);
   turn.persist(storeKeys.root, state.root.version);
@@ -285,6 +287,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return turn.touchUnsettled();
     case "steadyCheck":
       return void turn.touchedApps.add(timer.appId);
+    case "expiryDue":
     case "isolationDue":
       return queueChange(changes, turn, timer);
     case "deploymentOverdue":

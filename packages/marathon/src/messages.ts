@@ -189,8 +189,9 @@ export type MarathonTimer =
   | { readonly kind: "moveCheck" }
   /** A volume operation may retry, or has reached a timeout. */
   | { readonly kind: "volumeOperationCheck" }
-  /** A deployment has reached its deadline. */
+  | { readonly kind: "expiryDue"; readonly id: string }
   | { readonly kind: "isolationDue"; readonly deploymentId: string }
+  /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
   /** The canaries of an app have run for their `pauseSeconds`. */
   | { readonly kind: "pauseEnded"; readonly deploymentId: string; readonly appId: string }

@@ -30,6 +30,7 @@ import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownF
 import { MatchProgress } from "./state/match-progress.ts";
 import { newCounters } from "./state/metrics.ts";
 import { newMoveState } from "./state/move-state.ts";
+import { ProjectState } from "./state/project-state.ts";
 import { type ReleaseContent, type ReleaseRecord, Releases } from "./state/release-state.ts";
 import { newRequestState } from "./state/request-state.ts";
 import { newReviveState } from "./state/revive-state.ts";
@@ -83,6 +84,7 @@ export function recoverState(
         return content ? { ...record, content: { ...content, apps: content.apps.map(upgradeApp) } } : [];
       }),
     ),
+    projects: new ProjectState(all),
     origins: new ServiceOrigins(all(storeKeys.serviceOrigin("/"))),
     authors: new VersionAuthors(
       all(storeKeys.author("")),

@@ -53,7 +53,7 @@ it("reports a crash loop with the failure first, then the backoff", () => {
   c.advance(500);
   expect(kinds(c, "/loop")).toEqual(["tasksFail", "backingOff"]);
   const [failure, delay] = explained(c, "/loop").causes;
-  expect(failure).toMatchObject({ state: "TASK_FAILED", text: expect.stringContaining("terminated") });
+  expect(failure).toMatchObject({ state: "TASK_FAILED", text: expect.stringContaining("task failed") });
   expect(delay.leftMs).toBeGreaterThan(0);
   expect(delay.text).toMatch(/the next launch is delayed for another .* s/);
 });
@@ -67,9 +67,7 @@ it("reports the failure count and what to fix for a persistent crash loop", () =
   c.advance(10_000);
   const { causes, help } = explained(c, "/loop");
   expect(causes.at(-1).text).toMatch(/^tasks exited \d+ times in a row, so the next launch is delayed/);
-  expect(help).toEqual([
-    { kind: "mend", code: "fixTasks", failure: "other", text: "fix the cause of the task failures; check the task logs" },
-  ]);
+  expect(help).toEqual([{ kind: "mend", code: "fixTasks", failure: "other", text: expect.stringContaining("--previous") }]);
 });
 
 it("reports the previous failure while the next task runs, until ten minutes pass without one", () => {

@@ -1,5 +1,6 @@
 /** Converts the cluster's users and roles to the ACL and credentials files of its daemons. */
 import type { User } from "@mesolite/api";
+import { blobPath } from "@mesolite/base";
 import { type AclAction, aclActionNames, aclActions, type AclEntity } from "@mesolite/http-api";
 import { userOf } from "./accounts.ts";
 import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal } from "./cluster-state.ts";
@@ -90,16 +91,20 @@ function frameworkPermissions(user: User): Permissions {
   };
 }
 
-function deployerPermissions(user: User): Permissions {
-  const apps = user.groups.flatMap(patternsOf);
+/** @param projects those of a limited token */
+function deployerPermissions(user: User, projects: readonly string[] | undefined): Permissions {
+  const [team] = teamNamesOf(user);
+  const groups = projects?.map((name) => `/${team}/${name.replace("*", "%")}`) ?? user.groups;
+  const apps = groups.flatMap((group) => (group.endsWith("%") ? group : patternsOf(group)));
   const roles = rolesOf(user).map((role) => `role:${role}`);
-  const tasks = [...user.groups.map((group) => `group:${group}`), ...roles];
+  const tasks = [...groups.map((group) => `group:${group}`), ...roles];
   return {
     ...frameworkPermissions(user),
     ...(roles.length > 0 && { teardown_frameworks: [user.name, ...roles] }),
     view_apps: apps,
     create_apps: apps,
-    update_apps: apps,
+    // The projects of a team share their image layers and uploaded files, which are named by their hashes.
+    update_apps: projects ? [...apps, blobPath(`/${team}`, "%")] : apps,
     delete_apps: apps,
     ...readingTasks(tasks),
     launch_nested_container_sessions_as_user: tasks,
@@ -118,6 +123,7 @@ export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters"
   const [users, teams] = [view.users.map(userOf), teamsOf(view)];
   const namesWith = (role: User["role"]): string[] => users.filter((user) => user.role === role).map(({ name }) => name);
   const deployers = users.filter(({ role }) => role === "deployer");
+  const projects = new Map(view.users.map(({ name, token }) => [name, token?.projects]));
   const grants: readonly Grant[] = [
     [[...namesWith("admin"), ...view.masters.map(({ name }) => rootPrincipal(name))], adminPermissions],
     [[marathonPrincipal], marathonPermissions],
@@ -125,7 +131,7 @@ export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters"
     [namesWith("viewer"), viewerPermissions],
     // One rule for all deployers keeps the file, which every daemon parses after each change, a third smaller.
     [namesWith("deployer"), clusterOverview],
-    ...deployers.map((deployer) => [[deployer.name], deployerPermissions(deployer)] as const),
+    ...deployers.map((deployer) => [[deployer.name], deployerPermissions(deployer, projects.get(deployer.name))] as const),
     [namesWith("framework"), onEverything(["view_frameworks"])],
     ...users.filter(({ role }) => role === "framework").map((user) => [[user.name], frameworkPermissions(user)] as const),
   ];

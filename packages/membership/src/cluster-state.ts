@@ -111,7 +111,7 @@ export interface SessionRecord extends Omit<Session, "user">, PasswordVerifiers 
 /** The fields of a user that an agent machine receives. */
 export interface ViewedUser extends StoredUser, Pick<PasswordVerifiers, "publicKey"> {
   readonly sessions?: readonly Pick<SessionRecord, "publicKey" | "expiresAtMs">[] | undefined;
-  readonly token?: Pick<NamedToken, "expiresAtMs"> | undefined;
+  readonly token?: Pick<NamedToken, "expiresAtMs" | "projects"> | undefined;
 }
 
 /** The settings of a team that the master also stores, and that its operator API can change. */

@@ -80,6 +80,8 @@ export function addToken(
     return refuse("invalidField", "A token's name consists of up to 40 lowercase letters, digits, dots and hyphens");
   if (!teamsOf(before).some((one) => one.name === team))
     return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams, and `mesolite team add` adds one");
+  if (token.projects?.length === 0 || token.projects?.some((project) => !/^[a-z\d][a-z\d.-]{0,62}\*?$/.test(project)))
+    return refuse("invalidField", "Name each project without its team, such as shop, or by its beginning, such as 'shop-pr-*'");
   const old = namedTokens(before).find((one) => one.name === name && one.team === team);
   if (old && token.createdAtMs < old.expiresAtMs)
     return refuse("alreadyExists", `The token ${name} already exists. Choose another name`);
@@ -87,9 +89,11 @@ export function addToken(
   const account = freeTokenName(state, name, team);
   if (namedTokens(state).filter((one) => one.team === team).length >= maxTokensPerTeam)
     return refuse("limitReached", `A team can have at most ${maxTokensPerTeam} tokens. Revoke one first`);
+  // A limited token has only a subgroup without apps, so no rule for the whole team applies to it, not even in an earlier release.
+  const group = token.projects ? `/${team}/${name}.token` : `/${team}`;
   const added = addUser(
     state,
-    { name: tokenPrincipalPrefix + account, role: "deployer", groups: [`/${team}`] },
+    { name: tokenPrincipalPrefix + account, role: "deployer", groups: [group] },
     { ...password, token: account === name ? token : { ...token, name } },
   );
   // The creator may have been removed since it was authenticated.

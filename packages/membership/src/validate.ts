@@ -85,7 +85,7 @@ const viewSchema = object({
   users: array(
     storedUserSchema.extend({
       sessions: array(object({ publicKey, expiresAtMs: integer() })).optional(),
-      token: object({ expiresAtMs: integer() }).optional(),
+      token: object({ expiresAtMs: integer(), projects: tokenFields.projects }).optional(),
     }),
   ),
   masters: array(machineSchema).min(1),

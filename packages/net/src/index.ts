@@ -7,6 +7,7 @@ export * from "./executor/executor-settings.ts";
 export * from "./files/attached-files.ts";
 export type { ContinuousFile } from "./files/continuous-file.ts";
 export * from "./files/files-routes.ts";
+export { LineTimes } from "./files/line-times.ts";
 export {
   type DirectoryEntry,
   type DirectoryListing,

@@ -1,11 +1,11 @@
-/** Why the proxy itself has rejected or ended a request. The texts are sent to clients, so they contain no address of the cluster. */
+/** Why the proxy itself has rejected or ended a request. The texts are sent to clients, so they contain no internal address or ID. */
 
 export const reasonHeader = "Mesolite-Proxy-Error";
 
 interface ReasonText {
   readonly status: number;
   readonly text: string;
-  /** Advice for the operator. `APP` stands for the ID of the service. */
+  /** Advice for the operator. */
   readonly advice?: string;
 }
 
@@ -70,7 +70,7 @@ export const reasons = {
 
 export type Reason = keyof typeof reasons;
 
-export function reasonBody(reason: Reason, serviceId = "APP", client = ""): string {
+export function reasonBody(reason: Reason, client = ""): string {
   const { status, text, advice }: ReasonText = reasons[reason];
-  return `${status} ${reason}: ${text.replace("CLIENT", client)}\n${advice === undefined ? "" : `Operator: ${advice.replace("APP", serviceId)}.\n`}`;
+  return `${status} ${reason}: ${text.replace("CLIENT", client)}\n${advice === undefined ? "" : `Operator: ${advice}.\n`}`;
 }

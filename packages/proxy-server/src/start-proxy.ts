@@ -27,6 +27,7 @@ import { adminListener } from "./monitoring/admin-server.ts";
 import { FailedRequests } from "./monitoring/failed-requests.ts";
 import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
+import { ServiceCounts } from "./monitoring/service-counts.ts";
 import { DedicatedPorts } from "./ports/dedicated-ports.ts";
 import { openHostReader } from "./ports/host-reader.ts";
 import { listenAtFlag } from "./ports/listen-at-flag.ts";
@@ -67,6 +68,7 @@ export function startProxy(
     const handover = await server.beginHandover(flags.work_dir);
     const accessLog = openAccessLog(flags, log);
     const metrics = new RouteMetrics(flags.max_route_metrics);
+    const counts = new ServiceCounts();
     const requestRates = new RequestRates();
     const failedRequests = new FailedRequests();
     const extensions = [...moreExtensions];
@@ -115,6 +117,7 @@ export function startProxy(
       record(traffic) {
         const durationMs = performance.now() - traffic.startMs;
         metrics.add(traffic, durationMs);
+        counts.add(traffic, durationMs);
         requestRates.add(traffic);
         if (traffic.reason) failedRequests.add(traffic, performance.now());
         accessLog?.add(traffic, durationMs);
@@ -141,6 +144,7 @@ export function startProxy(
         frontend,
         dedicatedPorts,
         metrics,
+        counts,
         accessLog,
         follower: () => follower,
         hasPrivateListings: flags.private_listings,
@@ -226,6 +230,7 @@ export function startProxy(
       onChange(id, service, endpointIds) {
         routes.update(id, service, endpointIds);
         requestRates.update(id, service);
+        if (!service) counts.forget(id);
         if (!endpointIds) failedRequests.forget(id);
         for (const extension of extensions) extension.onServiceChange?.(id);
         // Marathon shows the address of a changed listener only after a report, which a promise requests.

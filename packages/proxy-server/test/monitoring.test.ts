@@ -13,7 +13,7 @@ test("errors name their reason and a command, and only the logs name the instanc
   expect(refused).toMatchObject({
     status: 502,
     reason: "connect_failed",
-    body: expect.stringContaining("`mesolite explain /web`"),
+    body: expect.stringContaining("`mesolite explain APP`"),
   });
   expect(JSON.stringify(refused)).not.toMatch(new RegExp(`${port}|127\\.0`));
   expect(await lab.send("/", { headers: { host: "sick.test" } })).toMatchObject({ status: 503, reason: "no_instances" });

@@ -103,3 +103,4 @@ export { linkEcho, reachesOverLink } from "./link-echo.ts";
 export { readTokenUses, tokenUsesSuffix } from "./audit/token-uses.ts";
 export { type HostFacts, hostFactsVariable, readFirewallRules } from "./host/host-facts.ts";
 export { SshPorts } from "./host/ssh-ports.ts";
+export { type LineSource, parseLogQuery, searchAgent, type SearchContext, sendLogLines } from "./http/log-search.ts";

@@ -3,17 +3,18 @@ import {
   type Agent,
   type AgentEvent,
   type ApiResult,
-  type ContainerCallResult,
-  handleRoute,
-  attachRefusal,
   attachedPaths,
+  attachRefusal,
   containerAccess,
+  type ContainerCallResult,
   filesRefusal,
   findRoute,
+  handleRoute,
   inputRefusal,
   isContainerCallResult,
-  isStreamed,
   isOfOtherContainer,
+  isStreamed,
+  type LogSearchResult,
   resolveFilesPath,
   routes,
   streamedMessages,
@@ -63,6 +64,7 @@ import {
 } from "@mesolite/service";
 import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
+import { LogSearches } from "../log-search/log-searches.ts";
 import { addAccessRoutes } from "./container-access/access-routes.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
@@ -113,6 +115,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const { options, core } = parts;
   const { log, guardOrigin, disabledEndpoints, flagTexts } = options;
   const files = sandboxFiles(parts);
+  const searches = new LogSearches(files);
   const logging = new LoggingToggle(log);
   const build = buildInfo();
   const { nested } = parts;
@@ -176,6 +179,10 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
       fetches: parts.fetches(),
     };
     const result = handleRoute(found, parts.adopted.identify(apiRequest), context);
+    if (result.kind === "searchLogs") {
+      const mayRead = (file: string): boolean => filesRefusal(context, file) === undefined;
+      return searches.respond(request, result, { host: core.state.info.hostname, nowMs: context.nowMs, mayRead });
+    }
     if (!isContainerCallResult(result)) return perform(parts, request, files, logging, result);
     const change = containerChanges[result.kind];
     if (change !== undefined) parts.audit?.recordAction(request.raw, `${change} ${containerOf(result)}`);
@@ -252,7 +259,7 @@ async function perform(
   request: HttpRequest,
   files: AttachedFiles,
   logging: LoggingToggle,
-  result: Exclude<ApiResult, ContainerCallResult>,
+  result: Exclude<ApiResult, ContainerCallResult | LogSearchResult>,
 ): Promise<HttpResponse | typeof taken> {
   switch (result.kind) {
     case "reply":
@@ -267,7 +274,7 @@ async function perform(
     case "usage":
       return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
     case "sample":
-      return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
+      return toResponse(result.finish(await parts.sampler.current(), parts.sampler.stores));
     case "volumes": {
       const files = parts.uploads.statuses(result.paths, result.isFresh);
       const sizes = await parts.volumeMeter.measure(result.paths, result.isFresh);

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { isStoredStep, usageRetentionMs, type UsageStore } from "@mesolite/agent";
+import { isStoredStep, type UsageStore } from "@mesolite/agent";
 import { errorMessage } from "@mesolite/base/error-message";
 import { replaceFile } from "@mesolite/runtime/replace-file";
 
@@ -27,7 +27,7 @@ export class UsageFiles {
   async load(nowMs: number): Promise<void> {
     let skipped = 0;
     for (const atMs of await this.#storedSteps()) {
-      if (!isRetained(atMs, nowMs)) continue;
+      if (!this.#isRetained(atMs, nowMs)) continue;
       try {
         const bytes = await promisify(gunzip)(await readFile(this.#fileOf(atMs)), { maxOutputLength: maxStepBytes });
         const step: unknown = JSON.parse(bytes.toString());
@@ -42,7 +42,7 @@ export class UsageFiles {
 
   markChanged(atMs: number): void {
     this.#unsaved.add(atMs);
-    for (const unsaved of this.#unsaved) if (!isRetained(unsaved, atMs)) this.#unsaved.delete(unsaved);
+    for (const unsaved of this.#unsaved) if (!this.#isRetained(unsaved, atMs)) this.#unsaved.delete(unsaved);
   }
 
   /**
@@ -52,7 +52,8 @@ export class UsageFiles {
   async save(nowMs: number): Promise<void> {
     if (this.#unsaved.size === 0) return;
     try {
-      for (const atMs of await this.#storedSteps()) if (!isRetained(atMs, nowMs)) await rm(this.#fileOf(atMs), { force: true });
+      for (const atMs of await this.#storedSteps())
+        if (!this.#isRetained(atMs, nowMs)) await rm(this.#fileOf(atMs), { force: true });
       await mkdir(this.#dir, { mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
         if (error.code !== "EEXIST") throw error;
       });
@@ -88,9 +89,9 @@ export class UsageFiles {
   #fileOf(atMs: number): string {
     return join(this.#dir, `${atMs}.json.gz`);
   }
-}
 
-/** Steps in the future exist after the clock was set back. They expire too, so that the number of files stays limited. */
-function isRetained(stepMs: number, nowMs: number): boolean {
-  return Math.abs(nowMs - stepMs) <= usageRetentionMs;
+  /** Steps in the future exist after the clock was set back. They expire too, so that the number of files stays limited. */
+  #isRetained(stepMs: number, nowMs: number): boolean {
+    return Math.abs(nowMs - stepMs) <= this.#store.lengthMs;
+  }
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { type MeasuredTask, usageRetentionMs } from "@mesolite/agent";
+import { type MeasuredTask } from "@mesolite/agent";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { UsageSampler, type UsageSamplerParts } from "./usage-sampler.ts";
 
@@ -64,9 +64,9 @@ test("the history survives a crash, and expired files are removed", async () => 
   await agent.sampleAfter(agent.start(), 60_000);
   const restarted = agent.start();
   await agent.sampleAfter(restarted, 60_000);
-  expect(restarted.store.points(agent.nowMs, ({ appId }) => appId === "/a")).toEqual([point]);
-  await agent.sampleAfter(restarted, usageRetentionMs);
-  expect(readdirSync(agent.dir)).toEqual([`${startMs + usageRetentionMs}.json.gz`]);
+  expect(restarted.stores.day.points(agent.nowMs, ({ appId }) => appId === "/a")).toEqual([point]);
+  await agent.sampleAfter(restarted, 86_400_000);
+  expect(readdirSync(agent.dir)).toEqual([`${startMs + 86_400_000}.json.gz`]);
 });
 
 test("a step in format 1 opens, and damaged files are skipped", async () => {
@@ -78,8 +78,8 @@ test("a step in format 1 opens, and damaged files are skipped", async () => {
   writeFileSync(join(agent.dir, `${startMs - 2 * stepMs}.json.gz`), gzipSync('{"version":1,"apps":[null]}'));
   const sampler = agent.start({ tasks: () => undefined });
   await sampler.current();
-  expect(sampler.store.points(startMs)).toEqual([point]);
-  expect(sampler.store.points(startMs, ({ appId }) => appId === "/a")).toEqual([point]);
+  expect(sampler.stores.day.points(startMs)).toEqual([point]);
+  expect(sampler.stores.day.points(startMs, ({ appId }) => appId === "/a")).toEqual([point]);
   expect(agent.warnings).toEqual([expect.stringContaining("Skipped 2 unreadable files")]);
 });
 
@@ -107,4 +107,18 @@ test("if a measurement hangs, the tasks are listed without usage", async () => {
     .current();
   await vi.advanceTimersByTimeAsync(3_000);
   expect((await sample).tasks.map(({ taskId, used }) => [taskId, used])).toEqual([["t", {}]]);
+});
+
+test("the history of a month has a sample from 29 days ago after a restart, but none from 31 days ago", async () => {
+  const agent = fakeAgent();
+  await agent.sampleAfter(agent.start(), 60_000);
+  for (const [days, count] of [
+    [29, 1],
+    [31, 0],
+  ] as const) {
+    agent.nowMs = startMs + days * 86_400_000;
+    const restarted = agent.start({ tasks: () => undefined });
+    await restarted.current();
+    expect(restarted.stores.month.points(agent.nowMs, ({ appId }) => appId === "/a")).toHaveLength(count);
+  }
 });

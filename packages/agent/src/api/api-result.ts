@@ -1,3 +1,4 @@
+import type { UsagePeriod } from "@mesolite/api";
 import type { ContentFormat, FilesResult, HttpReply, SetLoggingLevelResult } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
 import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
@@ -18,7 +19,7 @@ export interface UsageResult {
 /** Asks the agent server to pass a recent sample of all tasks, and the history, to `finish`, which builds the response. */
 export interface SampleResult {
   readonly kind: "sample";
-  readonly finish: (sample: UsageSample, store: UsageStore) => HttpReply;
+  readonly finish: (sample: UsageSample, stores: Readonly<Record<UsagePeriod, UsageStore>>) => HttpReply;
 }
 
 /** Asks the agent server to pass the used bytes of these volume directories to `finish`. Unmeasured ones are omitted. */
@@ -33,6 +34,22 @@ export interface VolumesResult {
     contents: ReadonlyMap<string, string>,
     files?: ReadonlyMap<string, object | undefined>,
   ) => HttpReply;
+}
+
+export interface TaskSandbox {
+  readonly taskId: string;
+  /** The virtual path. */
+  readonly path: string;
+  readonly endedAtMs?: number;
+}
+
+/** Asks the agent server to search task logs. */
+export interface LogSearchResult {
+  readonly kind: "searchLogs";
+  /** Yields the tasks of an app or group that have run since a time, and undefined wherever the caller can pause. */
+  readonly sandboxes: (appId: string, sinceMs: number) => Iterable<TaskSandbox | undefined>;
+  /** The sandboxes of the tasks that ended earlier have been removed. */
+  readonly keptSinceMs: number;
 }
 
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
@@ -66,6 +83,7 @@ export type ApiResult =
   | UsageResult
   | SampleResult
   | VolumesResult
+  | LogSearchResult
   | FilesResult
   | SetLoggingLevelResult
   | ExecutorCallResult

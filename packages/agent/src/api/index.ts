@@ -13,8 +13,9 @@ export { isStreamed, type StreamFormat, streamedMessages } from "./operator/cont
 export { type MeasuredTask, measuredTasks } from "./monitoring/measured-tasks.ts";
 export { taskMetrics } from "./monitoring/task-metrics.ts";
 export { takeSample, type UsageSample } from "./monitoring/usage-sample.ts";
-export { isStoredStep, usageRetentionMs, UsageStore } from "./monitoring/usage-store.ts";
+export { isStoredStep, UsageStore } from "./monitoring/usage-store.ts";
 export { attachRefusal } from "./permissions/call-refusal.ts";
 export { filesRefusal } from "./permissions/files-refusal.ts";
 export { findRoute, routes } from "./routes.ts";
 export * from "./executor-api.ts";
+export type { LogSearchResult, TaskSandbox } from "./api-result.ts";

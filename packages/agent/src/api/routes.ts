@@ -21,6 +21,7 @@ import { currentUsageView, prometheusView, usageHistoryView } from "./monitoring
 import { volumesView } from "./monitoring/volumes-view.ts";
 import { operatorApi } from "./operator/operator-api.ts";
 import { sandboxesParts } from "./views/sandboxes-view.ts";
+import { searchedLogs } from "./views/searched-logs.ts";
 import { stateParts } from "./views/state-view.ts";
 import { containersView, statisticsView } from "./views/usage-views.ts";
 
@@ -68,6 +69,7 @@ const common = commonRoutes(metricsJson, prometheusView);
 const processRows: Rows = {
   ...common,
   "/files/browse": { ...common["/files/browse"], about: "Lists the files of the sandbox directory given by ?path=." },
+  "/files/search": route("Searches the logs of the Marathon with ?framework_id=, as its /v2/logs does.", searchedLogs, recovered),
   "/files/sandboxes": read(
     "Lists the terminated tasks whose sandboxes still exist: ?task_id=, with * as a wildcard.",
     sandboxesParts,

@@ -41,6 +41,8 @@ export function measuredStatistics(
     mem_total_bytes: usage?.memTotalBytes,
     mem_limit_bytes: finite ? Math.round(memLimitMiB * 2 ** 20) : usage?.memLimitBytes,
     mem_soft_limit_bytes: memMiB > 0 ? Math.round(memMiB * 2 ** 20) : undefined,
+    // The kernel counts shared memory, such as a database's buffers, as anonymous but not as resident.
+    mem_anon_bytes: usage?.memSharedBytes ? usage.memSharedBytes + (usage.memRssBytes ?? 0) : undefined,
     mem_rss_bytes: usage?.memRssBytes,
     // As in Mesos, this is the allocation even if it is not enforced.
     disk_limit_bytes: usage?.diskLimitBytes ?? (diskMiB > 0 ? Math.round(diskMiB * 2 ** 20) : undefined),

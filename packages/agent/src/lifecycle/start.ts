@@ -153,7 +153,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     acknowledgedOperations: new Set(),
     gc: new Map(recovered.gc.map((entry) => [entry.path, entry])),
     newestSandboxes: indexSandboxes(recovered.gc),
-    gcMaxAgeMs: maxAgeMs(event.config.gcDelayMs, event.config.gcDiskHeadroom, 0),
+    gcMaxAgeMs: maxAgeMs(event.config.gcDelayMs, event.config.gcDiskHeadroom, 0, event.config.gcDiskMargin),
     oversubscription: newOversubscriptionState(event.config.oversubscription),
     startedAtMs: nowMs,
     recoveredAtMs: undefined,

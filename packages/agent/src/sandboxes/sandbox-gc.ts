@@ -17,9 +17,10 @@ const maxConcurrentRemovals = 64;
  * Returns the maximum age of a sandbox: `gcDelayMs * max(0, 1 - headroom - usage)`. The fuller the disk, the sooner sandboxes are
  * removed.
  * @param usage the used fraction of the disk, from 0 to 1
+ * @param margin the age starts to fall when only this fraction of the disk is left above the headroom
  */
-export function maxAgeMs(gcDelayMs: number, headroom: number, usage: number): number {
-  return gcDelayMs * Math.max(0, 1 - headroom - usage);
+export function maxAgeMs(gcDelayMs: number, headroom: number, usage: number, margin = 1): number {
+  return gcDelayMs * Math.min(1, Math.max(0, 1 - headroom - usage) / margin);
 }
 
 /**
@@ -27,7 +28,7 @@ export function maxAgeMs(gcDelayMs: number, headroom: number, usage: number): nu
  * space while the store cannot commit.
  */
 export function expiredSandboxes({ config, gc }: AgentState, usage: number, nowMs: number): readonly string[] {
-  const oldestMs = nowMs - maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, usage);
+  const oldestMs = nowMs - maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, usage, config.gcDiskMargin);
   return [...gc.values()].filter((entry) => entry.completedAtMs <= oldestMs).map((entry) => entry.path);
 }
 
@@ -42,7 +43,7 @@ export function onDiskWatchDue(turn: Turn): void {
 
 export function onDiskUsage(turn: Turn, fraction: number): void {
   const { config } = turn.state;
-  const ageMs = maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, Math.min(Math.max(fraction, 0), 1));
+  const ageMs = maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, Math.min(Math.max(fraction, 0), 1), config.gcDiskMargin);
   turn.state.gcMaxAgeMs = ageMs;
   log(
     turn,

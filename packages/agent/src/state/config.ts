@@ -48,6 +48,8 @@ export interface AgentConfig extends CoreFlagValues<typeof agentCoreFlags> {
   readonly gcDelayMs: number;
   /** Fraction of the disk that GC tries to keep free. */
   readonly gcDiskHeadroom: number;
+  /** `--gc_disk_margin` */
+  readonly gcDiskMargin?: number | undefined;
   readonly diskWatchIntervalMs: number;
   readonly reconfigurationPolicy: "equal" | "additive" | "any";
   /** "cleanup" kills all recovered containers, deletes the agent ID and exits. "endTasks" does the same but keeps the ID. */

@@ -1,12 +1,48 @@
-/** The routes for the releases of groups. */
+/** The routes for projects, and for the releases of groups. */
 import { applyResultSchema } from "../groups.ts";
 import { dryRun, force, type Operation } from "../operation.ts";
+import { projectListSchema, variableChangeSchema, variableListSchema } from "../projects.ts";
 import { releaseListSchema, releaseRequestSchema } from "../releases.ts";
 import { boolean, integer } from "../schema.ts";
 import { change, changed, changeErrors, deployed, json, returns } from "./shared-parts.ts";
 import { enforcement } from "../objections.ts";
 
+const action = { method: "POST", query: change, responses: deployed, errors: changeErrors("groupNotFound") } as const;
+
 export const releaseOperations = {
+  listProjects: {
+    method: "GET",
+    path: "/v2/projects",
+    summary: "List the Compose projects with their newest release and their expiry",
+    responses: { 200: returns(projectListSchema) },
+  },
+  stopProject: {
+    ...action,
+    path: "/v2/projects/{groupId}/stop",
+    summary: "Stop the apps of a group, or one app, and remember their numbers of instances",
+  },
+  startProject: { ...action, path: "/v2/projects/{groupId}/start", summary: "Undo a stop" },
+  restartProject: {
+    ...action,
+    path: "/v2/projects/{groupId}/restart",
+    summary: "Restart the running apps of a group, without its migrations",
+  },
+  listVariables: {
+    method: "GET",
+    path: "/v2/variables/{groupId}",
+    summary: "List the variables of a project, or of a pattern such as /shop/pr-*",
+    query: { values: boolean("Includes the values, if the caller may change the project.").default(false) },
+    responses: { 200: returns(variableListSchema) },
+    errors: { 409: ["conflict"] },
+  },
+  changeVariables: {
+    method: "POST",
+    path: "/v2/variables/{groupId}",
+    summary: "Set and delete variables, which the next apply uses",
+    body: json(variableChangeSchema),
+    responses: { 204: { description: "The changes are stored." } },
+    errors: { 404: ["notFound"], 409: ["conflict", "featureDisabled"], 422: ["invalidParameter"] },
+  },
   createRelease: {
     method: "POST",
     path: "/v2/releases",

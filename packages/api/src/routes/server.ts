@@ -4,6 +4,7 @@ import { artifactListSchema } from "../artifacts.ts";
 import { certificateKeysSchema } from "../certificates.ts";
 import { eventSchema } from "../events.ts";
 import { imageInspectionSchema } from "../images.ts";
+import { logQueryFields, logRecordSchema } from "../logs.ts";
 import { connectionExplanationSchema, connectionQuerySchema } from "../networks.ts";
 import { noticeListSchema } from "../notifications.ts";
 import { type Errors, type Operation, optionalText } from "../operation.ts";
@@ -13,6 +14,7 @@ import { logLevelChangeSchema, logLevelsSchema } from "../server-info.ts";
 import { serviceWatchEventSchema, watchReportSchema } from "../services.ts";
 import { blobPathsSchema, imageListSchema, imageManifestSchema, imagePushSchema, storedImageSchema } from "../stored-images.ts";
 import { json, returns } from "./shared-parts.ts";
+import { conversionSchema, pastedProjectSchema } from "../projects.ts";
 
 const file = string("The content of the file.", { format: "binary" });
 const uploadForm = object({ file }, "A multipart form that contains the file.");
@@ -110,6 +112,13 @@ export const serverHandledOperations = {
     body: json(appFields),
     responses: { 200: returns(imageInspectionSchema) },
     errors: { 422: ["validationFailed", "invalidField"] },
+  },
+  convertProject: {
+    method: "POST",
+    path: "/v2/projects::convert",
+    summary: "Convert the Compose file of a new project to a release, without deploying it",
+    body: json(pastedProjectSchema),
+    responses: { 200: returns(conversionSchema) },
   },
   listImages: {
     method: "GET",
@@ -272,9 +281,17 @@ export const serverHandledOperations = {
   getUsageHistory: {
     method: "GET",
     path: "/v2/usage/history",
-    summary: "Get the resource usage of an app in the last 24 hours",
-    query: { appId: string("The ID of the app or pod.") },
+    summary: "Get the resource usage and the traffic of an app in the last 24 hours or 30 days",
+    query: { appId: string("The ID of the app or pod."), period: enumOf(["day", "month"], "The period.").default("day") },
     responses: { 200: returns(usageHistorySchema) },
+  },
+  searchLogs: {
+    method: "GET",
+    path: "/v2/logs",
+    summary: "Search the logs of all present and past tasks of an app or group, in time order",
+    query: logQueryFields,
+    responses: { 200: { description: "One JSON record on each line.", content: { "application/x-ndjson": logRecordSchema } } },
+    errors: { 404: ["appNotFound"] },
   },
   listNotices: {
     method: "GET",

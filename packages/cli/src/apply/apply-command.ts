@@ -1,7 +1,8 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
+import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
@@ -14,6 +15,11 @@ export function addApplyCommand(program: Command): void {
     .argument("[file...]", filesHelp)
     .description("Create or update Marathon apps, and wait until they are running")
     .option("-f, --file <file...>", "same as the positional argument")
+    .option(
+      "--expires <time>",
+      'remove the project with its volumes and secrets after this time, such as 3d, or "never"',
+      secondsOf,
+    )
     .option("-y, --yes", "upload large files without asking for confirmation")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
   addAddresses(addWaitOptions(addProjectOptions(addImageOptions(addOrphansOption(addDataLossOption(command))))))
@@ -27,4 +33,12 @@ If an app does not start, the reason is printed. Ctrl-C stops waiting, but does 
       exitOnBrokenPipe();
       return report(() => apply([...files, ...(options.file ?? [])], options));
     });
+}
+
+function secondsOf(text: string): number {
+  const ms = typedDurationMs(text);
+  if (text === "never") return 0;
+  if (!ms.ok || ms.value < 1_000 || ms.value > 366 * 86_400_000)
+    throw new InvalidArgumentError('Expected a time from 1s to 366d, or "never".');
+  return Math.round(ms.value / 1_000);
 }

@@ -17,14 +17,14 @@ const probe = "PUT /v2/groups?dryRun=true";
 
 /**
  * Starts a mock Marathon with responses keyed by method and path. It has no dry runs unless `given` adds them.
- * @returns its address and the requests it received
+ * @returns its address and the requests it received, except for those about its version
  */
 async function marathon(given: Readonly<Record<string, () => Answer>>) {
   const answers: typeof given = { [probe]: () => [200, { steps: [] }], ...given };
   const requests: string[] = [];
   const url = await serve((request, response) => {
     const route = `${request.method} ${request.url}`;
-    requests.push(route);
+    if (!route.startsWith("GET /v2/info")) requests.push(route);
     const [status, body, headers] = answers[route]?.() ?? [404, { message: "unknown" }];
     request.resume().on("end", () => response.writeHead(status, headers).end(JSON.stringify(body)));
   });

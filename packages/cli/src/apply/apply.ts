@@ -1,7 +1,7 @@
 import type { ApplyResult, DeploymentResult, Job } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
-import { lockedText } from "../cluster/request.ts";
+import { bestEffort, lockedText, marathonAt } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
 import { pathsReport } from "../files/paths-report.ts";
@@ -78,11 +78,18 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
       started.push({ request: forecast?.orphans && release ? release : definition, version: response.version, parts: accepted });
     } else await print(`${savedText(response)}\n`);
   }
+  const listed = projects.some(({ origin }) => origin) ? bestEffort(marathonAt(marathon).projects.list()) : undefined;
   try {
     await awaitResults(definitions, started, isPlanned, options);
   } catch (error) {
     for (const { forecast } of requests) for (const line of unreleasedSecretLines(forecast)) writeErr(`${line}\n`);
     throw error;
+  } finally {
+    for (const { id, expiresAt } of (await listed) ?? [])
+      if (expiresAt !== undefined && projects.some(({ group }) => group.id === id))
+        writeErr(
+          `${id} is removed with its data at ${expiresAt.slice(0, 16).replace("T", " ")} UTC. To keep it, apply it with --expires never\n`,
+        );
   }
 }
 

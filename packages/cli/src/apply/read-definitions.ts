@@ -62,7 +62,7 @@ export async function readDefinitions(
     return definitions;
   }
   const { groupedByProject, readCompose } = await import("../compose/read-compose.ts");
-  for (const { file, project } of readCompose(groupedByProject(projects, composeFiles, names, options), options, target))
+  for (const { file, project } of await readCompose(groupedByProject(projects, composeFiles, names, options), options, target))
     definitions.push({ ...definitionOf(file, project.group), project });
   return definitions;
 }
@@ -79,8 +79,7 @@ export async function forCluster(
     const { file, project: read } = definition;
     if (read) {
       const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
-      const { inTeamGroup } = await import("../compose/in-team-group.ts");
-      const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs, options);
+      const project = await fitToCluster(file, read, marathon, timeoutMs, options);
       completed.push({ ...definitionOf(file, project.group), project, paths: project.paths });
     } else completed.push(definition.route ? await withHashes(definition, marathon) : definition);
   }

@@ -1,6 +1,5 @@
-import { randomBytes } from "node:crypto";
-import type { AppInput, ReleaseSteps, SecretInput } from "@mesolite/api";
-import type { ConvertedProject } from "@mesolite/compose";
+import type { ReleaseSteps } from "@mesolite/api";
+import { releaseSecretsOf } from "@mesolite/compose/release-secrets";
 import type { Definition } from "./read-definitions.ts";
 import { identifyCheckout } from "../compose/identify-checkout.ts";
 
@@ -10,14 +9,7 @@ import { identifyCheckout } from "../compose/identify-checkout.ts";
  */
 export function releaseRequestOf(file: string, parts: readonly Definition[]): Definition | undefined {
   const projects = parts.flatMap(({ project }) => project ?? []);
-  const secrets = new Map<string, SecretInput>(projects.flatMap(usedSecrets).map((name) => [name, {}]));
-  const own = projects.flatMap((project) => project.secrets);
-  for (const { name, value } of own)
-    secrets.set(
-      name,
-      value === "generated" ? { value: randomBytes(32).toString("hex") } : { base64: Buffer.from(value).toString("base64") },
-    );
-  const generated = own.flatMap(({ name, value }) => (value === "generated" ? name : []));
+  const { secrets, generated } = releaseSecretsOf(projects);
   // An older Marathon rejects this field, and so replaces no password.
   const initial = generated.length > 0 ? `,"initialSecrets":${JSON.stringify(generated)}` : "";
   const keep = projects.flatMap(({ inactive }) => inactive);
@@ -41,11 +33,4 @@ export function releaseRequestOf(file: string, parts: readonly Definition[]): De
       isOurs: (id) => parts.some(({ route }) => route?.isOurs(id)),
     },
   };
-}
-
-/** Includes the external secrets. `x-mesolite` can add any value, and Marathon reports the invalid ones. */
-function usedSecrets({ group, sources }: ConvertedProject): readonly string[] {
-  return (group.apps as readonly AppInput[])
-    .flatMap(({ id, secrets }) => (sources.has(String(id)) ? Object.values(secrets ?? {}) : []))
-    .flatMap((secret) => (typeof secret?.source === "string" ? secret.source.replace(/^\/+/, "") : []));
 }

@@ -140,6 +140,7 @@ async function waitUntilStable(wait: Wait, apps: readonly App[], showProgress: (
     return Math.max(longest, Math.min(uptimeMs, startedAtMs + uptimeMs - nowMs));
   }, 0);
   const dependants = new Set(apps.flatMap(({ id, dependencies }) => (dependencies?.length ? id : [])));
+  let reportAtMs = performance.now() + progressIntervalMs;
   for (let polls = 0; ; polls++) {
     const crashed = crashes.unstable(performance.now());
     if (crashed.some((id) => crashes.isOverdue(id, dependants.has(id)))) return polls > 0;
@@ -147,6 +148,10 @@ async function waitUntilStable(wait: Wait, apps: readonly App[], showProgress: (
     const isTooYoung = polls === 0 && leftMs > 0;
     if (!isTooYoung && (unstable === undefined || performance.now() > startMs + limitMs)) return polls > 0;
     if (unstable !== undefined) showProgress(`${unstable} has crashed, and is starting again`);
+    if (unstable !== undefined && performance.now() > reportAtMs) {
+      writeErr(`${unstable} has crashed. Waiting to see whether it recovers\n`);
+      reportAtMs = Infinity;
+    }
     await sleep(isTooYoung ? leftMs : maxPollMs);
     await sample(wait);
   }

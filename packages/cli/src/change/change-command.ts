@@ -3,19 +3,25 @@ import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
-import { remove, restart, scale } from "./change.ts";
+import { remove, restart, scale, stopOrStart } from "./change.ts";
 import { kill, type KillOptions } from "./kill.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 
 type Options = WaitOptions & Addresses;
 
-/** Adds `scale`, `restart`, `kill` and `remove`. */
+/** Adds `scale`, `restart`, `stop`, `start`, `kill` and `remove`. */
 export function addChangeCommands(program: Command): void {
   add(program, "scale <app> <instances>", "Change the number of instances of an app or pod").action(
     (app: string, instances: string, options: Options) => act(() => scale(app, countOf(instances), options)),
   );
-  add(program, "restart <app>", "Replace all instances of an app or pod, following its upgrade strategy").action(
+  add(program, "restart <app>", "Replace all instances of a project, app or pod, following its upgrade strategy").action(
     (app: string, options: Options) => act(() => restart(app, options)),
+  );
+  add(program, "stop <app>", "Stop a project or app, and keep its data and its numbers of instances").action(
+    (app: string, options: Options) => act(() => stopOrStart(app, "stop", options)),
+  );
+  add(program, "start <app>", "Start a project or app that stop has stopped").action((app: string, options: Options) =>
+    act(() => stopOrStart(app, "start", options)),
   );
   addAddresses(program.command("kill <task>").description("Kill one instance of an app or pod; Marathon replaces it"))
     .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")

@@ -72,7 +72,7 @@ test("removes apps, pods and jobs, and groups only with --recursive", async () =
 test("rejects a missing or unsuitable target with an error message", async () => {
   const { requests, options } = await marathon(there());
   await expect(scale("nothing", 3, options)).rejects.toThrow("App nothing not found.");
-  await expect(restart("shop", options)).rejects.toThrow("/shop is a group. Specify one of its apps");
+  await expect(scale("shop", 3, options)).rejects.toThrow("/shop is a group. Specify one of its apps");
   await expect(remove("/", options)).rejects.toThrow("Specify an app ID");
   await expect(remove("nothing", options)).rejects.toThrow("App or job nothing not found");
   await expect(remove("/shop/no", options)).rejects.toThrow("App /shop/no not found");

@@ -1,7 +1,9 @@
 /** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan, Volume } from "@mesolite/api";
 import { isComposeService } from "@mesolite/base";
-import { attempt, bestEffort, change, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
+import type { ProjectAction } from "@mesolite/client";
+import { problemText } from "../cluster/error-text.ts";
+import { attempt, bestEffort, change, ifAvailable, marathonAt, optional, required } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
 import { supportsDryRuns } from "../plan/dry-run.ts";
@@ -26,13 +28,41 @@ export async function scale(name: string, instances: number, options: Options): 
 }
 
 export async function restart(name: string, options: Options): Promise<void> {
-  const { kind, id } = await findApp(name, options.marathon);
+  const { kind, id } = (await find(name, options.marathon)) ?? (await findApp(name, options.marathon));
+  if (kind === "groups") return void (await changeProject(id, "restart", options));
   const client = marathonAt(options.marathon);
   if (!options.force && (await supportsDryRuns(options.marathon))) {
     const plan = await change(id, client.plans.restart(kind, id));
     requireConsent(plan, options, planReport(plan));
   }
   await deployChange({ id }, client[kind].restart(id, { force: options.force, accept: consentsOf(options) }), options);
+}
+
+export async function stopOrStart(name: string, action: "stop" | "start", options: Options): Promise<void> {
+  const id = idOf(name);
+  if ((await changeProject(id, action, options)) && options.wait && action === "stop")
+    await print(`Stopped ${id}. Its data stays. To start it again, run "mesolite start ${id}"\n`);
+}
+
+/** @returns whether anything has changed */
+async function changeProject(id: string, action: ProjectAction, options: Options): Promise<boolean> {
+  const { projects } = marathonAt(options.marathon);
+  const { force } = options;
+  const plan = await required(projects.plan(id, action, { force }), ({ code, body }) => {
+    if (code === "routeNotFound")
+      return `This cluster is too old to ${action} a project. Use "mesolite ${action === "restart" ? "restart APP" : "scale APP COUNT"}"`;
+    return code === "groupNotFound"
+      ? `There is no project or app ${id}. "mesolite apps" lists them, and "mesolite job" the jobs`
+      : `${id}: ${problemText(body)}`;
+  });
+  if (plan.apps.length === 0) {
+    await print(action === "start" ? `Nothing in ${id} was stopped with "mesolite stop"\n` : `Nothing in ${id} is running\n`);
+    return false;
+  }
+  requireConsent(plan, options, planReport(plan));
+  const isGroup = !plan.apps.some((app) => app.id === id);
+  await deployChange({ id, isGroup }, projects.change(id, action, { force, accept: consentsOf(options) }), options);
+  return true;
 }
 
 type RemoveOptions = Options & ConfirmOptions & { readonly recursive?: true; readonly volumes?: true };
@@ -67,7 +97,7 @@ export async function remove(name: string, options: RemoveOptions): Promise<void
     client[kind].remove(id, { force: options.force, deleteVolumes: options.volumes }),
     options,
   );
-  if (kind === "groups") await noteRemainingJobs(id, options);
+  if (kind === "groups") await Promise.all([noteRemainingJobs(id, options), noteRemainingVariables(id, options)]);
   await noteKeptVolumes(
     found,
     volumes.filter((volume) => !deleted.has(volume.id) && volume.state !== "deleting"),
@@ -76,6 +106,16 @@ export async function remove(name: string, options: RemoveOptions): Promise<void
   if (await optional<object>(client[kind].get(id)))
     throw new CommandError(`${id} still exists: another client rolled back its removal`);
   await print(`Removed ${id}\n`);
+}
+
+async function noteRemainingVariables(id: string, { marathon }: Options): Promise<void> {
+  const { variables = [] } = (await bestEffort(marathonAt(marathon).projects.variables(id))) ?? {};
+  const names = variables.flatMap(({ name, owner }) => (owner === id ? name : []));
+  if (names.length > 0)
+    await print(
+      `The variables of ${id} stay. To delete them, run "mesolite env unset -p ${id} ${names.join(" ")}"\n`,
+      process.stderr,
+    );
 }
 
 async function noteRemainingJobs(group: string, { marathon }: Options): Promise<void> {

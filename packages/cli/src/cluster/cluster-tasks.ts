@@ -1,4 +1,5 @@
 import { oneLine } from "@mesolite/base";
+import { hasMachineNames } from "@mesolite/client";
 import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "./addresses.ts";
 import { attempt, errorOf, masterAt } from "./request.ts";
@@ -37,6 +38,8 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
 }
 
 function hiddenText(lacked: readonly string[], master: string): string {
+  // That is how the master hides the tasks of other teams.
+  if (hasMachineNames()) return "You see only what your teams run";
   const permissions = oneLine(lacked.join(" and "), 100);
   return `Some tasks may be hidden: the master at ${displayUrl(master)} does not grant you ${permissions} on all objects`;
 }

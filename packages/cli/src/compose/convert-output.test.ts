@@ -7,9 +7,9 @@ test.each([
   ["bridge", "./keep-pins.ts", "secret"],
   ["bridge", "../files", "files"],
   ["cluster", "./keep-pins.ts", "files"],
-] as const)("for the %s network, convert mounts %s as %s", (target, path, field) => {
+] as const)("for the %s network, convert mounts %s as %s", async (target, path, field) => {
   const text = `services: { web: { image: a, volumes: ["${path}:/etc/a:ro"] } }`;
-  const [read] = readCompose([{ files: [{ file: `${import.meta.dirname}/compose.yaml`, text }] }], {}, target);
+  const [read] = await readCompose([{ files: [{ file: `${import.meta.dirname}/compose.yaml`, text }] }], {}, target);
   expect(read?.project.group.apps[0]).toHaveProperty(`container.volumes.0.${field}`);
 });
 

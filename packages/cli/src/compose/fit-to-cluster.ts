@@ -2,18 +2,18 @@
 import type { AppInput, Team } from "@mesolite/api";
 import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
-import type { ConvertedProject } from "@mesolite/compose";
+import type { ConvertedProject, Inspect } from "@mesolite/compose";
 import { fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
-import type { Inspect } from "../image/pin-image.ts";
 import { chooseImages } from "../image/project-images.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { chooseNetwork } from "./choose-network.ts";
 import { deployedGroup } from "./deploy-project.ts";
 import { fitPorts } from "./fit-ports.ts";
+import type { ProjectOptions } from "./project-options.ts";
 import { convertReporting } from "./read-compose.ts";
 import { routingStateOf } from "./routing-state.ts";
 import { statSecret } from "./stat-secret.ts";
@@ -27,7 +27,7 @@ export async function fitToCluster(
   project: ConvertedProject,
   marathon: string,
   timeoutMs = defaultTimeoutMs,
-  options: ImageOptions = {},
+  options: ImageOptions & Pick<ProjectOptions, "expires"> = {},
 ): Promise<ConvertedProject> {
   const { input, group } = project;
   const info = await fromMarathon(marathon, marathonAt(marathon).info({ embed: ["hasObjections"] }));
@@ -64,7 +64,9 @@ export async function fitToCluster(
     false,
   );
   if (!hasObjections) requireNoSteps(file, fitted);
-  return fitPorts(fitted, marathon);
+  if (options.expires === undefined) return fitPorts(fitted, marathon);
+  if (!fitted.origin) throw new CommandError(`${file}: this cluster is too old for --expires. Upgrade it first`);
+  return fitPorts({ ...fitted, origin: { ...fitted.origin, expiresInSeconds: options.expires } }, marathon);
 }
 
 /** Marathon 0.4.0 would deploy the definitions without these steps. @throws CommandError */

@@ -8,7 +8,7 @@ import type { ProjectOrigin } from "@mesolite/api";
  * Returns IDs by which Marathon recognizes a directory after it was renamed, checked out again, or cloned by a colleague. They are
  * hashes, because Marathon needs neither local paths nor the address of the repository.
  */
-export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checkout" | "repository"> {
+export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checkout" | "repository" | "revision"> {
   const stats = statSync(directory, { bigint: true, throwIfNoEntry: false });
   if (!stats) return { checkout: [] };
   const git = (...args: readonly string[]): string | undefined => {
@@ -23,9 +23,25 @@ export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checko
   // File systems reuse inode numbers, so one identifies a directory only together with its creation time.
   const inode = stats.birthtimeNs > 0n ? [idOf(stats.ino, stats.birthtimeNs)] : [];
   return {
+    revision: revisionOf(
+      git("--no-optional-locks", "status", "--porcelain=v2", "--branch", "--no-ahead-behind", "--", ".") ?? "",
+    ),
     checkout: [idOf(hostname(), realpathSync(directory)), ...inode],
     repository: remote === undefined ? undefined : idOf(remote, git("rev-parse", "--show-prefix") ?? ""),
   };
+}
+
+/** CI systems check out a commit without its branch, and name that in a variable. */
+function revisionOf(status: string): ProjectOrigin["revision"] {
+  const commit = /^# branch\.oid ([\da-f]+)$/m.exec(status)?.[1];
+  const { GITHUB_HEAD_REF, GITHUB_REF_NAME, CI_COMMIT_REF_NAME } = process.env;
+  const branch = [
+    /^# branch\.head (?!\(detached\))(.+)$/m.exec(status)?.[1],
+    GITHUB_HEAD_REF,
+    GITHUB_REF_NAME,
+    CI_COMMIT_REF_NAME,
+  ].find(Boolean);
+  return commit === undefined ? undefined : { commit, branch: branch?.slice(0, 200), hasChanges: /^[^#]/m.test(status) };
 }
 
 function idOf(...parts: readonly (string | bigint)[]): string {

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { inTeamGroup } from "./in-team-group.ts";
 import { readCompose } from "./read-compose.ts";
 
 test.each<[string[], string[], string, string]>([
@@ -24,11 +23,9 @@ test.each<[string[], string[], string, string]>([
     else response.writeHead(404).end("{}");
   });
   const text = `name: shop\nservices: { web: { image: app } }\n${line}`;
-  const results = readCompose([{ files: [{ file: "-", text }] }], {}, "undecided").map(({ file, project }) =>
-    inTeamGroup(file, project, marathon).then(
-      ({ group }) => group.id,
-      ({ message }: Error) => message,
-    ),
+  const result = await readCompose([{ files: [{ file: "-", text }] }], { marathon }, "undecided").then(
+    ([read]) => read?.project.group.id,
+    ({ message }: Error) => message,
   );
-  expect(await Promise.all(results)).toEqual([expected]);
+  expect(result).toEqual(expected);
 });

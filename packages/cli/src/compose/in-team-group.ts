@@ -2,24 +2,17 @@ import { posix } from "node:path";
 import type { AppList, Group, Whoami } from "@mesolite/api";
 import { isComposeService, labelOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
-import type { ConvertedProject } from "@mesolite/compose";
+import type { ProjectOutline } from "@mesolite/compose";
 import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
-import { convertReporting } from "./read-compose.ts";
 
 /**
- * Moves a deployer's project into the group of the deployer's team, unless the file or the command selects a group. A deployed
+ * Returns the group for a project whose files and command select none, which for a deployer is that of the team. A deployed
  * project stays where it is, also after the deployer has joined a second team.
  * @throws CommandError if several groups are possible
  */
-export async function inTeamGroup(file: string, project: ConvertedProject, marathon: string): Promise<ConvertedProject> {
-  const {
-    input,
-    group: { id },
-    hasExplicitId,
-  } = project;
-  if (hasExplicitId || input.parentGroup !== undefined) return project;
-  const { parents, copies, role } = await parentGroupsOf(id, new Set(project.sources.keys()), marathon);
+export async function teamGroupOf(file: string, { id, appIds }: ProjectOutline, marathon: string): Promise<string | undefined> {
+  const { parents, copies, role } = await parentGroupsOf(id, new Set(appIds.values()), marathon);
   // A second copy would repeat the migrations and schedules of the first, with the same settings.
   if (copies.length > 0 && role !== "viewer")
     throw new CommandError(
@@ -27,7 +20,7 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
     );
   if (parents.length > 1)
     throw new CommandError(`${file}: you belong to several groups. Select one with --group ${parents.join(" or ")}`);
-  return parents[0] === "/" ? project : convertReporting({ ...input, parentGroup: parents[0] }, true);
+  return parents[0];
 }
 
 interface ParentGroups {
@@ -43,6 +36,7 @@ export async function parentGroupsOf(id: string, appIds: ReadonlySet<string>, ma
   const client = marathonAt(marathon);
   const caller = await ifAvailable(client.connection.get<Whoami>(`${clusterApiPath}/whoami`));
   if (!caller?.role) return { parents: ["/"], copies: [] };
+  if (caller.projects) return { parents: [`/${caller.teams?.[0]}`], copies: [] };
   const own = caller.role === "deployer" ? caller.groups.map((group) => posix.resolve("/", group)) : [];
   if (own.length === 0 || own.includes("/"))
     return { parents: ["/"], copies: await teamCopies(id, appIds, marathon), role: caller.role };

@@ -7,6 +7,11 @@ export interface ProjectOptions {
   readonly projectName?: string;
   readonly projectDirectory?: string;
   readonly group?: string;
+  /** Absent for a command that contacts no cluster. */
+  readonly marathon?: string;
+  /** Seconds, or 0 for never. */
+  readonly expires?: number;
+  readonly imagesFrom?: string | undefined;
 }
 
 export function addProjectOptions(command: Command): Command {
@@ -20,13 +25,23 @@ export function addProjectOptions(command: Command): Command {
 }
 
 /** Returns one of the flags that are set. */
-export function projectFlagIn({ envFile, profile, projectName, projectDirectory, group }: ProjectOptions): string | undefined {
+export function projectFlagIn({
+  envFile,
+  profile,
+  projectName,
+  projectDirectory,
+  group,
+  expires,
+  imagesFrom,
+}: ProjectOptions): string | undefined {
   const flags = {
     "--env-file": envFile,
     "--profile": profile,
     "--project-name": projectName,
     "--project-directory": projectDirectory,
     "--group": group,
+    "--expires": expires,
+    "--images-from": imagesFrom,
   };
   return Object.entries(flags).find(([, value]) => value !== undefined)?.[0];
 }

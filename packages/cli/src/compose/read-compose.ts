@@ -29,14 +29,19 @@ interface NamedProject {
 }
 
 /** @throws CommandError */
-export function readCompose(
+export async function readCompose(
   all: readonly ProjectFiles[],
   options: ProjectOptions,
   target: NetworkTarget,
-): readonly NamedProject[] {
+): Promise<readonly NamedProject[]> {
   const projects: NamedProject[] = [];
   for (const found of all) {
-    const [file, project] = [found.files.map((one) => one.file).join(" + "), convert(found, options, target)];
+    const [file, local] = [found.files.map((one) => one.file).join(" + "), inputOf(found, options, target)];
+    const input =
+      options.marathon === undefined
+        ? local
+        : await (await import("./with-stored.ts")).withStored(file, local, options.marathon, () => convert(local, target));
+    const project = convert(input, target);
     const other = projects.find((one) => one.project.group.id === project.group.id);
     if (other)
       throw new CommandError(
@@ -85,8 +90,8 @@ function reportUnreadOverride(files: ComposeInput["files"]): void {
     writeErr(`${override} is not read, because the command names its files. To use it, name it too, or name no file\n`);
 }
 
-function convert(found: ProjectFiles, options: ProjectOptions, target: NetworkTarget): ConvertedProject {
-  const input: ComposeInput = {
+function inputOf(found: ProjectFiles, options: ProjectOptions, target: NetworkTarget): ComposeInput {
+  return {
     ...found,
     ...variableSourcesOf(options),
     workingDirectory: process.cwd(),
@@ -98,6 +103,9 @@ function convert(found: ProjectFiles, options: ProjectOptions, target: NetworkTa
     // Every file that is valid without the cluster network is also valid with it.
     network: target === "bridge" ? undefined : {},
   };
+}
+
+function convert(input: ComposeInput, target: NetworkTarget): ConvertedProject {
   // The default output of `convert` must run on any cluster, so it uses uploads only if secrets cannot hold the files.
   const portable = { ...input, localFiles: undefined };
   if (target === "bridge" && convertCompose(portable).project) return convertReporting(portable, false);

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { jobIdOfApp } from "@mesolite/api/job-id";
 import { err, ok, type Result } from "@mesolite/base";
-import { findProject, outlineProject, type ProjectOutline } from "@mesolite/compose";
+import { appSegmentOf, findProject, idSegmentOf, outlineProject, type ProjectOutline } from "@mesolite/compose";
 import { textOf } from "../apply/definition-files.ts";
 import { isAppOrJob } from "../change/find-app.ts";
 import { ifAvailable, marathonAt } from "../cluster/request.ts";
@@ -51,6 +51,38 @@ export async function resolveService(name: string, marathon: string, accepted: A
   return choices;
 }
 
+/**
+ * Returns the ID of the project that `apply` would deploy with these options.
+ * @param projectName may also be an ID, and may end with `*`
+ * @throws CommandError
+ */
+export async function resolveProject({
+  projectName,
+  marathon,
+}: {
+  readonly projectName?: string | undefined;
+  readonly marathon: string;
+}): Promise<string> {
+  if (projectName?.includes("/")) return posix.resolve("/", projectName);
+  const outline = currentOutline(projectName);
+  if (!outline.ok) throw new CommandError(`${outline.error}\nThe project cannot be read. Correct it, or name it by its ID`);
+  const { id = projectName && `/${idSegmentOf(projectName)}`, appIds, hasExplicitId } = outline.value ?? {};
+  if (!id || id === "/") throw new CommandError("This directory has no Compose project. Change to one, or name it with -p");
+  const { parents, copies } = hasExplicitId
+    ? { parents: ["/"], copies: [] }
+    : await parentGroupsOf(id, new Set(appIds?.values()), marathon);
+  const own = projectName?.endsWith("*") ? posix.join(posix.dirname(id), projectName.toLowerCase().replaceAll("_", "-")) : id;
+  const choices = (copies.length > 0 ? copies : parents).map((parent) => posix.join(parent, own)).join(" or ");
+  if (copies.length > 0 || parents.length > 1)
+    throw new CommandError(`The team of this project is not certain. Add -p ${choices}`);
+  return choices;
+}
+
+/** Returns the ID of a service in the project that `-p` names. @throws CommandError */
+export async function serviceOfProject(name: string, options: Parameters<typeof resolveProject>[0]): Promise<string> {
+  return `${await resolveProject(options)}/${appSegmentOf(name)}`;
+}
+
 /** The leading slash of an ID is optional, so a bare name can be a whole ID. */
 async function exactKindOf(name: string, marathon: string, accepted: Accepted): Promise<string | undefined> {
   const { groups, jobs, volumes } = marathonAt(marathon);
@@ -61,13 +93,13 @@ async function exactKindOf(name: string, marathon: string, accepted: Accepted): 
   return accepted !== "app" && (await ifAvailable(groups.get(id)))?.id === id ? "group" : undefined;
 }
 
-function currentOutline(): Result<ProjectOutline | undefined> {
+function currentOutline(projectName?: string): Result<ProjectOutline | undefined> {
   try {
     const sources = { ...variableSourcesOf({}), workingDirectory: process.cwd() };
     const found = findProject(".", { ...sources, searchesParents: true });
     if (!found.ok) return found;
     const [first, ...rest] = found.value.files.map((file) => ({ file, text: textOf(file) }));
-    return first ? outlineProject({ ...sources, files: [first, ...rest], searchDirectory: "." }) : ok(undefined);
+    return first ? outlineProject({ ...sources, files: [first, ...rest], searchDirectory: ".", projectName }) : ok(undefined);
   } catch (error) {
     if (error instanceof CommandError) return err(error.message);
     throw error;

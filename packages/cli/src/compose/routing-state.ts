@@ -1,7 +1,6 @@
 /** Reads what the routes of a project depend on. It sends no request for a project without Traefik's labels or access rules. */
-import { posix } from "node:path";
-import { type AppInput, type AppList, hasAccessRule } from "@mesolite/api";
-import { type ConvertedProject, isRouterLabel, isTraefikImage, type RoutingState } from "@mesolite/compose";
+import { type AppList, hasAccessRule } from "@mesolite/api";
+import { type ConvertedProject, findTraefik, type RoutingState, withRouterLabels } from "@mesolite/compose";
 import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
@@ -15,7 +14,7 @@ export async function routingStateOf(
   { id, apps }: ConvertedProject["group"],
   marathon: string,
 ): Promise<RoutingState> {
-  const labelled = (apps as readonly AppInput[]).filter(({ labels }) => Object.keys(labels ?? {}).some(isRouterLabel));
+  const labelled = withRouterLabels(apps);
   const guarded = apps.find(({ expose }) => [expose].flat().some((entry) => entry && hasAccessRule(entry)));
   if (labelled.length === 0 && !guarded) return {};
   const { connection } = marathonAt(marathon);
@@ -30,16 +29,5 @@ export async function routingStateOf(
     throw new CommandError(
       `${file}: the cluster runs an older release, which would serve ${String(guarded["id"])} without its access rules. Upgrade the cluster first`,
     );
-  // The full IDs of the project's networks are not known yet, because they depend on the teams.
-  const names = new Set(
-    labelled.flatMap(({ networks }) =>
-      [networks ?? []].flat().flatMap((one) => (one?.name?.startsWith(`${id}/default`) ? [] : posix.basename(one?.name ?? ""))),
-    ),
-  );
-  const canReach = ({ name }: { readonly name?: string | undefined }): boolean =>
-    name === undefined || name.startsWith(`${id}/`) || names.has(posix.basename(name));
-  const traefik = listed?.apps.find(
-    (app) => posix.dirname(app.id) !== id && isTraefikImage(app.container?.docker?.image ?? "") && app.networks.some(canReach),
-  );
-  return { ignoresAccessRules, traefikApp: traefik?.id };
+  return { ignoresAccessRules, traefikApp: findTraefik(id, labelled, listed?.apps ?? []) };
 }

@@ -291,7 +291,7 @@ describe("Marathon-style flags", () => {
 
 test.each([
   ["master", masterFlags, 78 + 19],
-  ["agent", agentFlags, 170 + 18],
+  ["agent", agentFlags, 170 + 20],
   ["execute", executeFlags, 31 + 2],
   ["marathon", marathonFlags, 157 + 53],
 ] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {

@@ -39,6 +39,7 @@ export function groupReport({ groupId, releases, rollbackTarget, apps, problems 
     releaseTable(groupId, releases.slice(0, maxReleases)),
     table(["APP", "STATE", "RUNNING"], rows) || `${groupId} has no apps.\n`,
     ...problems.map((problem) => appReport(problem, nowMs)),
+    apps.some(({ state }) => state === "suspended") ? `To undo "mesolite stop", run "mesolite start ${groupId}".\n` : "",
     rollbackTarget === undefined ? "" : `To return to release ${rollbackTarget}, run "mesolite rollback ${groupId}".\n`,
   );
 }

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AppInput, ImageInspection } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
+import { type Inspect } from "@mesolite/compose";
 import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
-import type { Inspect } from "./pin-image.ts";
 
 /** An agent limits its concurrent inspections, and each needs a connection. */
 const concurrentImages = 5;

@@ -4,6 +4,7 @@ export interface ImageOptions {
   /** By default, an image is built if its source has changed. */
   readonly build?: boolean | undefined;
   readonly pull?: "always" | "missing" | "never" | undefined;
+  readonly imagesFrom?: string | undefined;
 }
 
 export function addImageOptions(command: Command): Command {
@@ -11,5 +12,8 @@ export function addImageOptions(command: Command): Command {
   return command
     .option("--build", "build the images of a Compose project even if their source is unchanged")
     .option("--no-build", "use existing images, and build none")
+    .addOption(
+      new Option("--images-from <project>", "run exactly the images of this deployed project").conflicts(["build", "pull"]),
+    )
     .addOption(pull.choices(["always", "missing", "never"]).preset("always"));
 }

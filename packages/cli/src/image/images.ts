@@ -1,12 +1,12 @@
 import { artifactSizeText, type ImageList } from "@mesolite/api";
-import { parseStoredImage, storedImagePrefix, storedImageText } from "@mesolite/base";
+import { imageTargetOf, parseStoredImage, sharedImageGroup, storedImagePrefix, storedImageText } from "@mesolite/base";
 import type { Addresses } from "../cluster/addresses.ts";
 import { required } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { basePlatform, findEngine, inspectLocal, type LocalImage, noEngineText } from "./local-engine.ts";
-import { hasTeam, imageRequest, imagesAt, sharedGroup, targetOf } from "./stored-images.ts";
+import { hasTeam, imageRequest, imagesAt } from "./stored-images.ts";
 import { saveImage, sourceOfLocal, uploadImage } from "./upload-image.ts";
 
 type Server = Pick<Addresses, "marathon">;
@@ -43,11 +43,11 @@ export function platformProblem(name: string, { platform }: LocalImage, { platfo
 export async function pushImage(name: string, group: () => Promise<string>, { marathon }: Server): Promise<string> {
   const full = parseStoredImage(name);
   const owner = full ? "" : await group();
-  if (owner === "/" && (await hasTeam(marathon, [sharedGroup])))
+  if (owner === "/" && (await hasTeam(marathon, [sharedImageGroup])))
     throw new CommandError(
-      `The group /${sharedGroup} belongs to a team. Use --team with the group of the apps that need ${name}`,
+      `The group /${sharedImageGroup} belongs to a team. Use --team with the group of the apps that need ${name}`,
     );
-  const target = full ? { name: full.name, tag: full.tag ?? "latest" } : targetOf(owner, name);
+  const target = full ? { name: full.name, tag: full.tag ?? "latest" } : imageTargetOf(owner, name);
   const reference = storedImageText(target);
   if (/@|^(sha256:)?[0-9a-f]{12,64}$/.test(name) || !parseStoredImage(reference))
     throw new CommandError(`"${name}" is not of the form NAME or NAME:TAG. Name the image with "docker tag"`);
@@ -79,7 +79,8 @@ export async function removeImage(
   };
   const byId = images.flatMap(({ name, id }) => (given.length >= 12 && id.startsWith(given) ? `${name}@sha256:${id}` : []));
   const exact = [...byId, ...named(given), ...named(storedImagePrefix + given)];
-  const [image, other] = exact.length > 0 || given.includes("@") ? exact : named(storedImageText(targetOf(await group(), given)));
+  const [image, other] =
+    exact.length > 0 || given.includes("@") ? exact : named(storedImageText(imageTargetOf(await group(), given)));
   if (image === undefined) throw new CommandError(`The cluster has no image ${given}. See "mesolite image list"`);
   if (other !== undefined) throw new CommandError(`${given} is ambiguous. Specify one of these:\n${exact.join("\n")}`);
   await required(imagesAt(marathon).remove(image, { force }), ({ message }) => message.replace(/'?\??force=true'?/, "--force"));

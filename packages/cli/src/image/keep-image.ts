@@ -1,7 +1,7 @@
 /** A newer image may convert the data of a service, or fail to find it. Such a service follows a tag only on request. */
 import type { KeptImage } from "@mesolite/api";
 import { labelsWith, parseImageReference, propertiesOf } from "@mesolite/base";
-import type { Inspect, PinnedImage } from "./pin-image.ts";
+import { type Inspect, type PinnedImage } from "@mesolite/compose";
 
 /** Whether a kept image pins this name, however the name is spelled. */
 export function isPinOf({ image, imageId }: KeptImage, name: string): boolean {

@@ -1,19 +1,36 @@
 /** Decides which image each service of a project runs. Nothing is sent to the cluster's store before `pushImages`. */
 import type { ImageList, KeptImage } from "@mesolite/api";
-import { imageDetailsOf, isStoredImage, must, parseStoredImage, propertiesOf, storedImageText } from "@mesolite/base";
-import type { ConvertedProject, DeployedApp, ServiceImage } from "@mesolite/compose";
+import {
+  imageDetailsOf,
+  type ImageTarget,
+  imageTargetOf,
+  isStoredImage,
+  must,
+  parseStoredImage,
+  propertiesOf,
+  storedImageText,
+} from "@mesolite/base";
+import {
+  type ConvertedProject,
+  type DeployedApp,
+  type Inspect,
+  pinImage,
+  type PinnedImage,
+  type ServiceImage,
+} from "@mesolite/compose";
+import { machineName } from "@mesolite/client";
 import { failOnFile } from "../artifact/artifacts-api.ts";
 import { print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import type { ImageOptions } from "./image-options.ts";
+import { imagesFrom } from "./images-from.ts";
 import { platformProblem } from "./images.ts";
 import { inspectKept, isKept, isPinOf, keepImage } from "./keep-image.ts";
 import { localBuildId } from "./local-build-id.ts";
 import { findEngine, inspectLocal, type LocalEngine, type LocalImage, noEngineText } from "./local-engine.ts";
-import { type Inspect, pinImage, type PinnedImage } from "./pin-image.ts";
 import { type BuiltService, hasBuild, imageError, isSameName, memoized, missingSource, ProjectBuilds } from "./project-builds.ts";
 import type { SavedImage } from "./read-saved-image.ts";
-import { type ImageTarget, noStoreText, PushedImages, targetOf } from "./stored-images.ts";
+import { noStoreText, PushedImages } from "./stored-images.ts";
 import { type ImageUpload, referenceOf, saveImage, sourceOfLocal, uploadImage } from "./upload-image.ts";
 
 interface ChosenImage extends PinnedImage {
@@ -84,8 +101,8 @@ class ImageChooser {
     this.#parts = parts;
   }
 
-  async all(): Promise<ReadonlyMap<string, ChosenImage>> {
-    const { project, inspectorOf } = this.#parts;
+  async #fromFiles(): Promise<[string, ChosenImage][]> {
+    const { project } = this.#parts;
     const builders = [...project.images.values()].filter(hasBuild);
     const [planned, others]: [Promise<[string, ChosenImage | PendingBuild]>[], Promise<[string, ChosenImage]>[]] = [[], []];
     for (const [id, image] of project.images) {
@@ -93,13 +110,18 @@ class ImageChooser {
       if (builder) planned.push(this.#planBuild(id, builder).then((plan) => [id, plan]));
       else others.push(this.#keptOrNamed(id, image).then((chosen) => [id, chosen]));
     }
-    const chosen = await Promise.all([Promise.all(planned).then((plans) => this.#build(plans)), Promise.all(others)]);
-    const inspected = chosen
-      .flat()
-      .map(async ([id, image]): Promise<[string, ChosenImage]> => [
-        id,
-        "inspection" in image ? image : { ...image, inspection: await inspectorOf(id)(image.reference) },
-      ]);
+    return (await Promise.all([Promise.all(planned).then((plans) => this.#build(plans)), Promise.all(others)])).flat();
+  }
+
+  async all(): Promise<ReadonlyMap<string, ChosenImage>> {
+    const { project, options, marathon, inspectorOf } = this.#parts;
+    const chosen: [string, ChosenImage][] = await (options.imagesFrom === undefined
+      ? this.#fromFiles()
+      : imagesFrom(options.imagesFrom, project, marathon));
+    const inspected = chosen.map(async ([id, image]): Promise<[string, ChosenImage]> => [
+      id,
+      "inspection" in image ? image : { ...image, inspection: await inspectorOf(id)(image.reference) },
+    ]);
     const images = new Map(await Promise.all(inspected));
     // Marathon compares the versions of PostgreSQL that it has seen, and an older release may have deployed the previous image.
     for (const [id, image] of images)
@@ -121,7 +143,7 @@ class ImageChooser {
     if ((options.pull ?? image.policy) !== "missing" || name.includes("@")) return this.#named(appId, image);
     const names = [
       name,
-      storedImageText(targetOf(`${project.group.id}/local`, name)),
+      storedImageText(imageTargetOf(`${project.group.id}/local`, name)),
       (await pushed.find(project.group.id, name)) ?? name,
     ];
     const kept = this.#keptFor(appId).find((one) => names.some((each) => isPinOf(one, each)));
@@ -143,12 +165,12 @@ class ImageChooser {
     const current = this.#deployed(appId);
     // With this policy, Compose builds only if the pull fails.
     if (image.hasImageKey && image.policy === "always" && options.build !== true && options.pull !== "never") {
-      const pin = await pinImage(image.name, "always", apps.get(appId), inspectorOf(appId));
+      const pin = await pinImage(image.name, "always", apps.get(appId), inspectorOf(appId), machineName);
       if (pin.reference.includes("@")) return pin;
     }
     const owner = builds.ownerOf(image);
     const ownerId = [...project.images].find(([, other]) => other === owner)?.[0] ?? appId;
-    const target = targetOf(`${project.group.id}/build`, ownerId.slice(project.group.id.length + 1));
+    const target = imageTargetOf(`${project.group.id}/build`, ownerId.slice(project.group.id.length + 1));
     let obstacle = store ? missingSource(image) : noStoreText;
     if (store?.platforms.length === 0) obstacle ??= "no active agent can run stored images (that needs Docker and this release)";
     if (obstacle === undefined && !(options.build === false && image.hasImageKey)) {
@@ -220,7 +242,7 @@ class ImageChooser {
     const policy = options.pull ?? image.policy;
     const reference = await pushed.find(project.group.id, name);
     if (reference !== undefined) return { reference };
-    const target = built ?? targetOf(`${project.group.id}/local`, name);
+    const target = built ?? imageTargetOf(`${project.group.id}/local`, name);
     const current = this.#deployed(appId);
     const isCopied = !built && !name.includes("@") && current.startsWith(`${storedImageText(target)}@`);
     const pinning = isCopied && policy !== "always" ? undefined : pinImage(name, policy, apps.get(appId), inspectorOf(appId));

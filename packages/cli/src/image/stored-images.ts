@@ -1,19 +1,11 @@
 /** Finds images in the cluster's store by the names that they had in a local engine. */
 import type { ImageList, StoredImage, Team } from "@mesolite/api";
-import { isStoredImage, parseImageReference, storedImageText } from "@mesolite/base";
+import { findPushedImage, isStoredImage, sharedImageGroup } from "@mesolite/base";
 import { type ClientError, clusterApiPath, ImageClient } from "@mesolite/client";
 import { artifactTimeoutMs } from "../artifact/artifacts-api.ts";
 import { ifAvailable, marathonAt, required } from "../cluster/request.ts";
 
-/** The group of the images that an administrator pushes for the apps outside all teams. */
-export const sharedGroup = "library";
-
 export const noStoreText = "this Marathon cannot store images: upgrade the cluster, and enable its artifact store";
-
-export interface ImageTarget {
-  readonly name: string;
-  readonly tag: string;
-}
 
 export function imagesAt(marathon: string): ImageClient {
   return new ImageClient(marathonAt(marathon, artifactTimeoutMs).connection);
@@ -24,19 +16,9 @@ export function imageRequest<T>(subject: string, request: Promise<T>): Promise<T
   return required(request, ({ code, message }) => `${subject}: ${code === "routeNotFound" ? noStoreText : message}`);
 }
 
-export function targetOf(group: string, image: string): ImageTarget {
-  const { repository, tag } = parseImageReference(image);
-  // Podman puts localhost/ before the names of the images that it builds.
-  const name = repository
-    .toLowerCase()
-    .replace(/^localhost\//, "")
-    .replace(":", "_");
-  return { name: `${group.replace(/^\/+|\/+$/g, "") || sharedGroup}/${name}`, tag };
-}
-
 /** Returns undefined if Marathon has no store, or the caller may not see it. @throws CommandError */
 async function listOfGroup(marathon: string, group: string): Promise<ImageList | undefined> {
-  const name = group.split("/")[1] || sharedGroup;
+  const name = group.split("/")[1] || sharedImageGroup;
   const request = imagesAt(marathon)
     .list({ name })
     .catch((error: Partial<ClientError>) => {
@@ -68,14 +50,10 @@ export class PushedImages {
     if (image.includes("@") || isStoredImage(image)) return undefined;
     const lists = await Promise.all([this.list(group), this.list("/")]);
     const images: readonly StoredImage[] = lists.flatMap((list) => list?.images ?? []);
-    const segments = group.split("/").filter(Boolean);
-    for (let depth = segments.length; depth >= 0; depth--) {
-      const target = targetOf(segments.slice(0, depth).join("/"), image);
-      const found = images.find(({ name, tags }) => name === target.name && tags.includes(target.tag));
-      if (found && (depth > 0 || !(await hasTeam(this.#marathon, [segments[0], sharedGroup]))))
-        return storedImageText({ ...target, id: found.id });
-    }
-    return undefined;
+    const found = findPushedImage(images, group, image);
+    return found?.isShared && (await hasTeam(this.#marathon, [group.split("/")[1], sharedImageGroup]))
+      ? undefined
+      : found?.reference;
   }
 }
 

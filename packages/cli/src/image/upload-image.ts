@@ -3,14 +3,14 @@ import { createHash } from "node:crypto";
 import { tmpdir } from "node:os";
 import { PassThrough, pipeline, Transform } from "node:stream";
 import { artifactRoute, artifactSizeText } from "@mesolite/api";
-import { layerPath, storedImageId, storedImageText } from "@mesolite/base";
+import { type ImageTarget, layerPath, storedImageId, storedImageText } from "@mesolite/base";
 import { uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
 import { readSavedImage, type SavedImage } from "./read-saved-image.ts";
-import { imageRequest, imagesAt, type ImageTarget } from "./stored-images.ts";
+import { imageRequest, imagesAt } from "./stored-images.ts";
 
 const concurrentLayers = 3;
 /** A log has no progress line, so it gets a notice before a long upload. */

@@ -1,8 +1,8 @@
 import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 
-/** The tasks that a name selects: all tasks of an app, the successive tasks of one instance, or a single task. */
+/** The tasks that a name selects: all tasks of a group or app, the successive tasks of one instance, or a single task. */
 export interface Target {
-  readonly kind: "app" | "instance" | "task";
+  readonly kind: "group" | "app" | "instance" | "task";
   /** The name to use in messages. */
   readonly name: string;
   includes(task: Task): boolean;

@@ -9,7 +9,7 @@ import { lastFailureText, noOutputText, noSandboxText, ranksText } from "./messa
 import { endText } from "./end-text.ts";
 import { note } from "./note.ts";
 import { withEndedTasks } from "./search-agents.ts";
-import { closeTask, type LogChoice, type OpenedTask, openTask, printTail } from "./task-logs.ts";
+import { closeTask, type LogChoice, type OpenedTask, openTask, pathOfTask, printTail } from "./task-logs.ts";
 import { tasksForName } from "./tasks-for-name.ts";
 import { Timeline } from "./timeline.ts";
 
@@ -31,7 +31,21 @@ const linesOfSeveral = 10;
  * @throws CommandError
  */
 export async function logs(name: string, options: LogsOptions): Promise<void> {
-  const { tasks, target, all } = await selectTasks(name, options);
+  const { since, until, grep, previous, rank } = options;
+  const isSearch = (since ?? until ?? grep) !== undefined && (previous ?? rank) === undefined;
+  const selection = isSearch && name.includes("/") ? undefined : await selectTasks(name, options, true);
+  const app = selection ? searchablePath(selection) : `/${name.replace(/^\/+|\/+$/g, "")}`;
+  const untilMs = isSearch && app ? await (await import("./past-logs.ts")).printPastLogs(app, options) : undefined;
+  if (untilMs === undefined) await printPresent(selection ?? (await selectTasks(name, options, true)), options);
+  else if (options.follow)
+    await printPresent(await selectTasks(name, options, true), { ...options, since: untilMs, tail: Infinity });
+}
+
+function searchablePath({ target: { kind, name }, all: [first] }: Selection): string | undefined {
+  return kind === "group" ? name : kind === "app" && first ? pathOfTask(first.id) : undefined;
+}
+
+async function printPresent({ tasks, target, all }: Selection, options: LogsOptions): Promise<void> {
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
     note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
@@ -40,7 +54,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   if (isShortened)
     note(`showing the last ${linesOfSeveral} lines of each of ${present.length} instances (use -n LINES for more)`);
   const followed = present.map((task) => openTask(task, options));
-  const timeline = new Timeline(options, present.length > 1);
+  const timeline = target.kind === "group" ? new Timeline(options, true, target.name) : new Timeline(options, present.length > 1);
   const isSilent = await printExisting(followed, tail, timeline, options);
   // Print these notes last, so that a long log does not scroll them out of view.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
@@ -66,8 +80,16 @@ interface Selection {
 }
 
 /** @throws CommandError */
-export async function selectTasks(name: string, options: LogsOptions): Promise<Selection> {
+export async function selectTasks(name: string, options: LogsOptions, acceptsGroup = false): Promise<Selection> {
   const { tasks: listed, hidden } = await clusterTasks(options);
+  const group = groupTarget(name);
+  // A name without a slash may also be a part of a task's ID.
+  if (acceptsGroup && name.includes("/") && !targetOf(listed, name) && listed.some(group.includes))
+    return {
+      tasks: listed,
+      target: group,
+      all: options.previous ? [requirePrevious(listed, group)] : tasksOfGroup(listed, group),
+    };
   const known = await tasksForName(listed, name, options);
   const searched = await withEndedTasks(known, name, options);
   const tasks = searched === known ? known : await tasksForName(searched, name, options);
@@ -79,6 +101,19 @@ export async function selectTasks(name: string, options: LogsOptions): Promise<S
   if (rank !== undefined && all.length === 0 && options.follow !== true)
     throw new CommandError(`${named.name} has no task with rank ${rank}. ${ranksText(named, tasks, rank)}`);
   return { tasks, target, all };
+}
+
+function groupTarget(name: string): Target {
+  const id = `/${name.replace(/^\/+|\/+$/g, "")}`;
+  return { kind: "group", name: id, includes: (task) => pathOfTask(task.id)?.startsWith(`${id}/`) === true };
+}
+
+/** A service that does not run is represented by its last task. */
+function tasksOfGroup(tasks: readonly Task[], group: Target): readonly Task[] {
+  const own = tasks.filter(group.includes);
+  return [...new Set(own.map(({ app }) => app))].flatMap((id) =>
+    presentTasks(own, { ...group, includes: ({ app }) => app === id }),
+  );
 }
 
 function requirePrevious(tasks: readonly Task[], target: Target): Task {
@@ -130,9 +165,14 @@ async function appWithoutTasks(name: string, options: LogsOptions, hidden: strin
   const outcome = await attempt(client.apps.get(appId));
   if (outcome.kind !== "found" || outcome.value === undefined) {
     if (appId !== "/" && (await bestEffort(client.groups.get(appId)))?.id === appId)
-      throw none(`${appId} is a group. Specify one of its apps, which "mesolite apps ${appId}" lists`);
+      throw none(
+        `${appId} is a group. Specify one of its apps, which "mesolite apps ${appId}" lists, or run "mesolite logs ${appId} --since 7d"`,
+      );
     const failure = outcome.kind !== "failed" && job.kind === "failed" && !job.isForbidden && !name.includes("/") ? job : outcome;
-    const unsure = failure.kind === "failed" ? ` Could not check whether it is an app without tasks: ${failure.message}` : "";
+    const unsure =
+      failure.kind === "failed" && (name.includes("/") || !failure.isForbidden)
+        ? ` Could not check whether it is an app without tasks: ${failure.message}`
+        : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
   if (outcome.value.schedule !== undefined && name.includes("/")) return appWithoutTasks(jobIdOfApp(appId), options, hidden);

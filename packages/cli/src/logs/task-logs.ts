@@ -1,6 +1,6 @@
 import { deletedText } from "@mesolite/base";
 import type { Addresses } from "../cluster/addresses.ts";
-import { shortId, type Task } from "../cluster/task.ts";
+import { marathonId, shortId, type Task } from "../cluster/task.ts";
 import { type LogFile, logFile, type LogName, LogProblem, pageBytes, startOfLines } from "./log-file.ts";
 import { type LogOutput, logOutput } from "./log-output.ts";
 import { note } from "./note.ts";
@@ -23,20 +23,37 @@ export interface LogChoice extends Addresses {
   readonly stderr?: true;
   /** Milliseconds since the epoch. */
   readonly since?: number;
+  readonly until?: number;
+  readonly grep?: string;
+  readonly ignoreCase?: true;
   readonly timestamps?: true;
 }
 
 export function openTask(task: Task, options: LogChoice): OpenedTask {
   const names: readonly LogName[] =
     options.stdout === options.stderr ? ["stdout", "stderr"] : [options.stderr ? "stderr" : "stdout"];
-  const readings = names.map((name) => {
-    // If both logs are selected, the task's stdout goes to stdout and its stderr goes to stderr, as in `docker logs`. If only one
-    // log is selected, it goes to stdout.
-    const to = names.length === 2 ? process[name] : process.stdout;
-    const isRed = names.length === 2 && name === "stderr" && to.isTTY && !process.env["NO_COLOR"];
-    return { file: logFile(task, name, options), output: logOutput({ to, isTerminal: to.isTTY, isRed }), next: 0 };
-  });
-  return { task, readings };
+  return {
+    task,
+    readings: names.map((name) => ({ file: logFile(task, name, options), output: outputOf(name, options), next: 0 })),
+  };
+}
+
+/** If both logs are selected, each goes to the stream of its name, as in `docker logs`. A single log goes to stdout. */
+export function outputOf(name: LogName, { stdout, stderr }: LogChoice): LogOutput {
+  const to = stdout === stderr ? process[name] : process.stdout;
+  return logOutput({ to, isTerminal: to.isTTY, isRed: to === process.stderr && to.isTTY && !process.env["NO_COLOR"] });
+}
+
+/** Returns the app of a task as a path, also for a job. */
+export function pathOfTask(id: string): string | undefined {
+  const appId = marathonId(id)?.appId;
+  return appId?.startsWith("/") ? appId : appId && `/${appId.replaceAll(".", "/")}`;
+}
+
+/** Returns the prefix of a task's lines, which in a project starts with the service. */
+export function labelIn(scope: string, id: string): string {
+  const path = pathOfTask(id);
+  return `${path?.startsWith(`${scope}/`) ? `${path.slice(scope.length + 1)} ` : ""}${shortId({ id })}`;
 }
 
 /** Prints the last lines of each log of a task. Returns whether anything was printed. */

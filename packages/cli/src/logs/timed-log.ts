@@ -10,8 +10,10 @@ interface Line {
   readonly end: number;
 }
 
-/** Replaces an unknown time. It has the width of a time, so that the lines stay aligned. */
-const noTime = "-".padEnd(24);
+/** An unknown time has the width of a known one, so that the lines stay aligned. */
+export function timeText(timeMs: number | undefined): string {
+  return `${timeMs === undefined ? "-".padEnd(24) : new Date(timeMs).toISOString()} `;
+}
 
 /** One log of a task as a queue of lines with their times. It holds at most one page in memory. See timeline.ts. */
 export class TimedLog {
@@ -19,6 +21,7 @@ export class TimedLog {
   readonly printed = { any: false, untimed: false };
   readonly #reading: Reading;
   readonly #options: LogChoice;
+  readonly #pattern: RegExp;
   readonly #label: () => string | undefined;
   readonly #onError: (error: unknown) => void;
   /** The size at the last measurement. Nothing beyond it is requested. */
@@ -36,6 +39,7 @@ export class TimedLog {
   constructor(reading: Reading, options: LogChoice, label: () => string | undefined, onError: (error: unknown) => void) {
     this.#reading = reading;
     this.#options = options;
+    this.#pattern = new RegExp(options.grep ?? "", options.ignoreCase ? "i" : "");
     this.#label = label;
     this.#onError = onError;
     this.#size = reading.next;
@@ -115,7 +119,7 @@ export class TimedLog {
     for (let line = this.#lines.pop(); line;) {
       this.printed.any = true;
       this.printed.untimed ||= line.timeMs === undefined;
-      if (this.#options.timestamps) text += `${line.timeMs === undefined ? noTime : new Date(line.timeMs).toISOString()} `;
+      if (this.#options.timestamps) text += timeText(line.timeMs);
       text += `${line.text}\n`;
       line = this.hasDueLine && (this.nextTimeMs ?? 0) <= timeMs ? this.#lines.pop() : undefined;
     }
@@ -142,8 +146,9 @@ export class TimedLog {
     this.#partial = undefined;
   }
 
-  #isSelected({ timeMs }: Line): boolean {
-    return timeMs === undefined || timeMs >= (this.#options.since ?? 0);
+  #isSelected({ timeMs, text }: Line): boolean {
+    const { since = 0, until = Infinity } = this.#options;
+    return (timeMs === undefined || (timeMs >= since && timeMs < until)) && this.#pattern.test(text);
   }
 
   async #request(work: () => Promise<void>): Promise<void> {

@@ -5,9 +5,8 @@
  * log. A line therefore becomes due only after all logs have been polled once more. This does not depend on any clock.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { shortId } from "../cluster/task.ts";
 import { LogProblem } from "./log-file.ts";
-import { type LogChoice, noteUnreadable, type OpenedTask, type Reading } from "./task-logs.ts";
+import { labelIn, type LogChoice, noteUnreadable, type OpenedTask, type Reading } from "./task-logs.ts";
 import { TimedLog } from "./timed-log.ts";
 
 export const pollMs = 1_000;
@@ -24,6 +23,7 @@ interface Followed {
 
 export class Timeline {
   readonly #options: LogChoice;
+  readonly #scope: string;
   readonly #logs = new Map<OpenedTask, readonly TimedLog[]>();
   readonly #followed = new Set<Followed>();
   /** Whether each line is prefixed with its task. */
@@ -31,14 +31,16 @@ export class Timeline {
   /** The tasks whose errors `printTails` has reported. Undefined at other times, when a failed request is only retried. */
   #failed: Set<OpenedTask> | undefined;
 
-  constructor(options: LogChoice, isLabelled: boolean) {
+  constructor(options: LogChoice, isLabelled: boolean, scope = "/") {
+    this.#scope = scope;
     this.#options = options;
     this.isLabelled = isLabelled;
   }
 
   /** Whether lines need their times. Otherwise the caller copies the output unchanged. */
   get isNeeded(): boolean {
-    return this.isLabelled || this.#options.timestamps === true || this.#options.since !== undefined;
+    const { timestamps, since, until, grep } = this.#options;
+    return this.isLabelled || (timestamps ?? since ?? until ?? grep) !== undefined;
   }
 
   /** Prints the last lines of each log. The result says whether there was output or an error, and whether a line had no time. */
@@ -91,7 +93,7 @@ export class Timeline {
   }
 
   #logsOf(one: OpenedTask): readonly TimedLog[] {
-    const label = (): string | undefined => (this.isLabelled ? shortId(one.task) : undefined);
+    const label = (): string | undefined => (this.isLabelled ? labelIn(this.#scope, one.task.id) : undefined);
     const logs =
       this.#logs.get(one) ??
       one.readings.map((reading) => new TimedLog(reading, this.#options, label, (error) => this.#onError(one, reading, error)));

@@ -40,6 +40,7 @@ export function addNotifyCommand(program: Command): void {
       ]),
     )
     .option("--team <name>", "send only the problems of this team")
+    .option("--releases", "also send a message about each successful release")
     .option("--name <name>", "name of the channel")
     .option("--json", "print the result as JSON")
     .addHelpText("after", addHelp);
@@ -71,13 +72,15 @@ function listChannels(command: Command): Promise<void> {
 }
 
 async function addChannel(command: Command): Promise<void> {
-  const { format, team, name, json } = command.opts<Omit<ChannelRequest, "url"> & { json?: true }>();
+  const { format, team, name, releases, json } = command.opts<Omit<ChannelRequest, "url"> & { json?: true }>();
   const url = command.args[0] === "-" ? (await readValue("the URL", undefined)).toString().trim() : (command.args[0] ?? "");
-  const channel = await clusterRequest(clusterClientOf(command).call("POST /channels", { body: { url, format, team, name } }));
+  const channel = await clusterRequest(
+    clusterClientOf(command).call("POST /channels", { body: { url, format, team, name, releases } }),
+  );
   if (json) return print(`${JSON.stringify(channel)}\n`);
   const scope = channel.team === undefined ? "all problems of the cluster" : `the problems of the team ${channel.team}`;
   await print(
-    `Added the channel ${channel.name}, which gets ${channel.format === "heartbeat" ? "a request every minute" : scope}.\n`,
+    `Added the channel ${channel.name}, which gets ${channel.format === "heartbeat" ? "a request every minute" : scope + (channel.releases ? ", and successful releases" : "")}.\n`,
   );
   if (channel.secret !== undefined) await print(`Signing secret, shown only once: ${channel.secret}\n`);
   await print(`Try it with "mesolite notify test ${channel.name}".\n`);

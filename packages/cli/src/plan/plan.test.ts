@@ -54,7 +54,7 @@ test("the status is 0 when everything fits, and 2 when something would wait", as
   const fits = await planned(nothing, { ...waits, apps: [{ ...web, waiting: 0 }] });
   expect([fits.status, fits.requests]).toEqual([
     0,
-    ["PUT /v2/groups?dryRun=true", "PUT /v2/apps/web?partialUpdate=false&dryRun=true"],
+    ["GET /v2/info?embed=hasObjections", "PUT /v2/groups?dryRun=true", "PUT /v2/apps/web?partialUpdate=false&dryRun=true"],
   ]);
   expect((await planned(nothing, waits)).status).toBe(2);
 });
@@ -63,7 +63,7 @@ test("does not send the definition to a Marathon without dry runs", async () => 
   const { status, requests } = await planned({ steps: [] }, {});
   expect([status, requests]).toEqual([
     expect.stringMatching(/does not support dry runs .* nothing was sent/),
-    ["PUT /v2/groups?dryRun=true"],
+    ["GET /v2/info?embed=hasObjections", "PUT /v2/groups?dryRun=true"],
   ]);
 });
 

@@ -29,12 +29,16 @@ export async function releaseListing(id: string, marathon: string): Promise<List
 }
 
 export function releaseTable(id: string, releases: readonly Release[], width = 0): string {
+  const hasCommits = releases.some(({ revision }) => revision);
   const rows = releases.map((release) => {
-    const { number, version, principal = "-", outcome, reason } = release;
+    const { number, version, principal = "-", outcome, reason, revision } = release;
     const changes = `${changesText(id, release)}${reason ? ` (${withMachineNames(reason)})` : ""}`;
-    return [String(number), version.slice(0, 16).replace("T", " "), principal, outcome, changes];
+    const commit = revision
+      ? [revision.commit.slice(0, 8), revision.branch, revision.hasChanges && "(modified)"].filter(Boolean).join(" ")
+      : "-";
+    return [String(number), version.slice(0, 16).replace("T", " "), principal, outcome, ...(hasCommits ? [commit] : []), changes];
   });
-  return table(["RELEASE", "TIME (UTC)", "BY", "OUTCOME", "CHANGES"], rows, width);
+  return table(["RELEASE", "TIME (UTC)", "BY", "OUTCOME", ...(hasCommits ? ["COMMIT"] : []), "CHANGES"], rows, width);
 }
 
 function changesText(groupId: string, { kind, restores, changes, secrets, discardedSecrets = [] }: Release): string {

@@ -15,6 +15,7 @@ export function addNamedTokenCommands(token: Command): void {
     .alias("add")
     .description("create a token with the permissions of a team's deployer, and print it")
     .option("--team <name>", "the team; default: your own")
+    .option("--projects <names>", "limit it to these projects, separated by commas; a name may end with *, as in 'shop-pr-*'")
     .option("--expires <time>", "lifetime of the token, at most 366d", "90d")
     .option("--json", "print the result as JSON")
     .action((name: string, _options: unknown, command: Command) => report(() => createToken(name, command)));
@@ -34,12 +35,23 @@ export function addNamedTokenCommands(token: Command): void {
 }
 
 async function createToken(name: string, command: Command): Promise<void> {
-  const { team, expires, json } = command.opts<{ team?: string; expires: string; json?: true }>();
+  const { team, projects, expires, json } = command.opts<{ team?: string; projects?: string; expires: string; json?: true }>();
   const lifetime = typedDurationMs(expires);
   if (!lifetime.ok || lifetime.value < 1_000 || lifetime.value > 366 * 86_400_000)
     throw new CommandError(`--expires: expected a time from 1s to 366d, got "${expires}"`);
-  const body = { name, team, lifetimeSeconds: Math.round(lifetime.value / 1_000) };
+  const body = {
+    name,
+    team,
+    projects: projects?.split(",").map((one) => one.trim()),
+    lifetimeSeconds: Math.round(lifetime.value / 1_000),
+  };
   const created = await clusterRequest(clusterClientOf(command).call("POST /tokens", { body }));
+  if (body.projects && !created.projects) {
+    await clusterRequest(
+      clusterClientOf(command).call("DELETE /tokens/{name}", { params: { name }, query: { team: created.team } }),
+    );
+    throw new CommandError("This cluster is too old to limit a token to projects. Upgrade it first");
+  }
   if (!json)
     writeErr(
       `The token for the team ${created.team} expires in ${spanText(lifetime.value)}, and is shown only once. Use it as MESOLITE_TOKEN.\n`,
@@ -51,8 +63,8 @@ function listTokens(command: Command): Promise<void> {
   return showListing(command.opts(), async () => {
     const { tokens } = await clusterRequest(clusterClientOf(command).call("GET /tokens"));
     const nowMs = Date.now();
-    const rows = tokens.map(({ name, team, createdBy, expiresAtMs, lastUsedAtMs }) => [
-      ...[name, team, createdBy],
+    const rows = tokens.map(({ name, team, projects, createdBy, expiresAtMs, lastUsedAtMs }) => [
+      ...[name, projects ? `${team}/${projects.join()}` : team, createdBy],
       expiresAtMs > nowMs ? `in ${spanText(expiresAtMs - nowMs)}` : "expired",
       lastUsedAtMs === undefined ? "never" : `${spanText(Math.max(0, nowMs - lastUsedAtMs))} ago`,
     ]);

@@ -128,6 +128,10 @@ async function runUp(options: UpOptions): Promise<void> {
 }
 
 async function runDown(options: UpOptions): Promise<void> {
+  if ((await import("../service-id.ts")).isInProject())
+    writeErr(
+      '"down" is about the local cluster of "mesolite up". For the project in this directory, use "mesolite stop" or "mesolite remove -r PROJECT"\n',
+    );
   const { endTasks } = await import("@mesolite/cluster/stop-tasks");
   const ended = await endTasks(options);
   writeOut(ended === 1 ? "Stopped 1 task.\n" : `Stopped ${ended} tasks.\n`);

@@ -1,9 +1,9 @@
 /** Validation shared by the rules and the policies of an ACL file. */
 import { nearestNames } from "@mesolite/base";
 
-/** Accepts `/`, `/eng/web`, `/eng/%` and `/%`. */
+/** Accepts `/`, `/eng/web`, `/eng/%`, `/%`, `/eng/pr-%` and `/eng/_blobs/%`. */
 export function appProblem(path: string): string | undefined {
-  if (path === "/" || /^(\/[a-z0-9.-]+)*(\/%|\/[a-z0-9.-]+)$/.test(path)) return undefined;
+  if (path === "/" || /^(\/[a-z0-9.-]+)*((\/_blobs)?\/%|\/[a-z0-9.-]+%?)$/.test(path)) return undefined;
   return `"${path}" is not a valid app or group ID: expected an ID such as /eng/web, or /eng/% for everything under /eng`;
 }
 

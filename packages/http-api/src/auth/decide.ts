@@ -159,7 +159,10 @@ export function coversPrincipal(principals: AclEntity, principal: string | undef
 function matches(entity: AclEntity, name: string | undefined, kind: AclObjects["kind"]): boolean {
   if (typeof entity === "string") return true;
   if (name === undefined) return false;
-  return entity.includes(name) || ((kind === "role" || kind === "app") && entity.some((value) => isBelow(name, value)));
+  if (entity.includes(name) || ((kind === "role" || kind === "app") && entity.some((value) => isBelow(name, value)))) return true;
+  return (
+    kind === "app" && entity.some((value) => value.endsWith("%") && !value.endsWith("/%") && name.startsWith(value.slice(0, -1)))
+  );
 }
 
 /** @param value a pattern; `eng/%` matches all names below `eng`, but not `eng` itself */

@@ -43,6 +43,7 @@ export function scopeMatcher(entry: string): ((scope: TaskScope) => boolean) | u
   const [, kind, path] = /^(group|role):(.+)$/.exec(entry) ?? [];
   if (path === undefined) return undefined;
   if (kind === "role") return ({ id = "", role }) => isWithinPath(role, path) && !marathonId.test(id);
+  if (path.endsWith("%")) return (scope) => appOfScope(scope)?.startsWith(path.slice(0, -1)) === true;
   // A response can have 100,000 tasks. The prefix rules out those of other groups without parsing their IDs.
   const prefix = path.slice(1).replaceAll("/", "_");
   return (scope) => (scope.id?.startsWith(prefix) ?? true) && isWithinPath(appOfScope(scope), path);

@@ -61,6 +61,7 @@ export function sealFor({ state, certificates, reencryptor }: CertificateRoutePa
     },
     countPending: () => reencryptor?.countPending() ?? 0,
     encrypt: (value, name) => box.encrypt(value, name),
+    decrypt: (sealed, name) => box.decrypt(Buffer.from(sealed, "base64"), name),
     matches: (sealed, value, name) => {
       const stored = box.decrypt(Buffer.from(sealed, "base64"), name);
       return stored?.length === value.length && timingSafeEqual(stored, value);

@@ -1,5 +1,5 @@
 import type { NoticeList } from "@mesolite/api";
-import { type Caller, listNotices, type MarathonState, unsettledApps, viewOf } from "@mesolite/marathon";
+import { type Caller, listNotices, type MarathonState, recentReleases, unsettledApps, viewOf } from "@mesolite/marathon";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { inSlices } from "../in-slices.ts";
 
@@ -20,6 +20,7 @@ export async function noticesRoute(
   return jsonResponse({
     ...(await inSlices(listNotices(state, nowMs, canView))),
     unsettled: await inSlices(unsettledApps(state, canView)),
+    releases: await inSlices(recentReleases(state, nowMs, canView)),
     leadsMs: nowMs - state.startedAtMs,
     appsByAgent: Object.fromEntries(agentIds.map((id) => [id, appsOn(id)])),
   } satisfies NoticeList);

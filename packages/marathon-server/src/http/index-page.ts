@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { HttpResponse, Handler, HttpRequest } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { pageHeaders } from "@mesolite/service";
+import { responseText } from "./response-text.ts";
 
 export interface IndexPageParts {
   /** The directory of the built web UI. */
@@ -28,7 +28,6 @@ interface Renderer {
  * browser, because rendering it here would block other requests for longer than the browser takes.
  */
 const maxChars = 2 ** 20;
-const sliceMs = 5;
 
 /**
  * Serves Marathon's index page with a pre-rendered app list, so that the rows appear before any script runs. On any failure,
@@ -52,7 +51,8 @@ export function indexPage({ directory, plain, getApi, log }: IndexPageParts): Ha
     ]);
     const responses: string[] = [];
     for (const path of renderer.preloadPaths(html)) {
-      const text = await textOf(await getApi(request, path));
+      const response = await getApi(request, path);
+      const text = response.status === 200 ? await responseText(response, maxChars) : undefined;
       if (text === undefined) return undefined;
       responses.push(text);
     }
@@ -83,19 +83,4 @@ function languageFor(request: HttpRequest): "en" | "zh" {
 function choiceOf({ headers }: HttpRequest, name: string): string | undefined {
   const found = (headers.cookie ?? "").split("; ").find((cookie) => cookie.startsWith(`mesolite-${name}=`));
   return found?.slice(found.indexOf("=") + 1);
-}
-
-/** @returns the body, or undefined if the status is not 200 or the body is too long */
-async function textOf({ status, body = "" }: HttpResponse): Promise<string | undefined> {
-  if (status !== 200) return undefined;
-  let text = "";
-  let untilMs = performance.now() + sliceMs;
-  for (const piece of typeof body === "string" || body instanceof Uint8Array ? [body] : body) {
-    text += typeof piece === "string" ? piece : Buffer.from(piece).toString();
-    if (text.length > maxChars) return undefined;
-    if (performance.now() < untilMs) continue;
-    await setImmediate();
-    untilMs = performance.now() + sliceMs;
-  }
-  return text;
 }

@@ -61,6 +61,9 @@ export function storedImageHandlers(
     if (!name) throw new ArtifactProblem(400, `The name of an image ${nameRule}`);
     if (artifactDenial(state(), caller(request), request.query, action, aclPathOf(name)) !== undefined)
       throw new ArtifactProblem(403, deniedText(name));
+    // A token for some projects may use the images of its team, but replace only its own.
+    const denial = action === "write" ? forbiddenArtifact(state(), caller(request), action, `/${name.name}`) : undefined;
+    if (denial) throw new ArtifactProblem(403, denial.message);
     return name;
   }
 
@@ -93,7 +96,9 @@ export function storedImageHandlers(
       const [platforms] = await Promise.all([agentPlatforms(parts), store.artifacts.replication.surveyed()]);
       const named = store.catalog.list().filter(({ name }) => `/${name}/`.startsWith(prefix));
       const hidden = new Set(
-        [...new Set(named.map(aclPathOf))].filter((path) => forbiddenArtifact(state(), caller(request), "list", path)),
+        [...new Set(named.map(aclPathOf))].filter((path) =>
+          (["list", "read"] as const).every((action) => forbiddenArtifact(state(), caller(request), action, path)),
+        ),
       );
       const visible = named.filter((image) => !hidden.has(aclPathOf(image)));
       return jsonResponse({ images: await inSlices(store.describe(visible, viewOf(state(), caller(request)))), platforms });

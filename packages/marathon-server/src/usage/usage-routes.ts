@@ -1,5 +1,13 @@
 /** GET /v2/usage and GET /v2/usage/history, which add up what the agents have measured. */
-import { type AgentUsage, sumAmounts, type TaskUsage, type UsageHistory, type UsagePoint, usageStepMs } from "@mesolite/api";
+import {
+  type AgentUsage,
+  sumAmounts,
+  type TaskUsage,
+  type TrafficPoint,
+  type UsageHistory,
+  usagePeriods,
+  type UsagePoint,
+} from "@mesolite/api";
 import { arrayParts, textBody } from "@mesolite/http-api";
 import { type Caller, forbidden, type MarathonState, viewOf } from "@mesolite/marathon";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
@@ -15,7 +23,7 @@ export interface UsageRouteParts {
   readonly authorization: (request: HttpRequest) => string | undefined;
 }
 
-/** An agent has 289 points, so this limit only affects an invalid response. */
+/** An agent has at most 361 points, so this limit only affects an invalid response. */
 const maxPoints = 1_000;
 
 export class UsageRoutes {
@@ -66,6 +74,9 @@ export class UsageRoutes {
     const state = this.#parts.state();
     const appId = idIn(request);
     if (appId === undefined) return errorResponse(400, "badRequest", "The parameter appId is missing: add ?appId=/my/app");
+    const period = request.query.get("period") ?? "day";
+    if (period !== "day" && period !== "month") return errorResponse(400, "badRequest", "period must be day or month");
+    const { stepMs } = usagePeriods[period];
     const refusal = forbidden(state, this.#parts.caller(request), "view_apps", appId);
     if (refusal) return errorResponse(403, "forbidden", refusal.message);
     const authorization = this.#parts.authorization(request);
@@ -74,18 +85,31 @@ export class UsageRoutes {
       id,
       address,
     }));
-    const path = `/monitor/history?${new URLSearchParams({ app_id: appId, framework_id: state.frameworkId ?? "" })}`;
-    const sums = new Map<number, UsagePoint>();
+    const path = `/monitor/history?${new URLSearchParams({ app_id: appId, framework_id: state.frameworkId ?? "", period })}`;
+    const [sums, counts] = [new Map<number, UsagePoint>(), new Map<number, TrafficPoint>()];
     const unavailable = await this.#queries.query(agents, { path, authorization }, (json) => {
-      for (const point of (json as UsageHistory).points.slice(-maxPoints)) {
+      const history = json as UsageHistory;
+      if (history.stepMs !== stepMs) throw new Error("the agent keeps only 24 hours; upgrade it");
+      for (const point of history.traffic?.slice(-maxPoints) ?? [])
+        counts.set(point.atMs, trafficSum(point, counts.get(point.atMs)));
+      for (const point of history.points.slice(-maxPoints)) {
         const { atMs } = point;
         const known = sums.get(atMs);
         if (Number.isInteger(atMs)) sums.set(atMs, { atMs, ...totalsOf(known ? [known, point] : [point]) });
       }
     });
-    const points = [...sums.values()].sort((a, b) => a.atMs - b.atMs).slice(-maxPoints);
-    return jsonResponse({ stepMs: usageStepMs, untilMs: this.#parts.nowMs(), points, unavailable } satisfies UsageHistory);
+    const [points, traffic] = [inOrder(sums), counts.size > 0 ? inOrder(counts) : undefined];
+    return jsonResponse({ stepMs, untilMs: this.#parts.nowMs(), points, traffic, unavailable } satisfies UsageHistory);
   }
+}
+
+function inOrder<Point extends { readonly atMs: number }>(points: ReadonlyMap<number, Point>): readonly Point[] {
+  return [...points.values()].sort((a, b) => a.atMs - b.atMs).slice(-maxPoints);
+}
+
+function trafficSum(point: TrafficPoint, other: TrafficPoint | undefined): TrafficPoint {
+  const sum = (name: keyof TrafficPoint): number => point[name] + (other?.[name] ?? 0);
+  return { atMs: point.atMs, requests: sum("requests"), errors: sum("errors"), timed: sum("timed"), seconds: sum("seconds") };
 }
 
 type Amounts = Pick<TaskUsage, "allocated" | "used">;

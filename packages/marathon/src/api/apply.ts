@@ -36,7 +36,7 @@ interface Applied {
 
 export const applyDefinitions: Change = (now, _params, request) => prepareApply(now, request, request.body);
 
-interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "copies" | "isolateLater"> {
+interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "revisionOf" | "copies" | "isolateLater"> {
   readonly afterEdit?: ((draft: RootDraft) => Sliced<void>) | undefined;
   /** Whether to cancel conflicting deployments even if the request does not ask for that. */
   readonly isForced?: boolean;
@@ -46,7 +46,7 @@ export function* prepareApply(
   now: ReadContext,
   request: ApiRequestEvent,
   body: unknown,
-  { afterEdit, secretsOf, isForced = false, copies, isolateLater }: ApplyOptions = {},
+  { afterEdit, secretsOf, revisionOf, isForced = false, copies, isolateLater }: ApplyOptions = {},
 ): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
@@ -75,6 +75,7 @@ export function* prepareApply(
   const update = updateWithReleases(now, edit, {
     groupIds: () => definedGroups(applied.groups),
     secretsOf,
+    revisionOf,
     copies,
     isolateLater,
     continues: flag(request.query, "continues"),

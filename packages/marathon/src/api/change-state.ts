@@ -1,7 +1,7 @@
 import type { Plan } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
-import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import type { ApiResponse, ApiRequestEvent, MarathonTimer } from "../messages.ts";
 import type { StoredSecret } from "../model/stored-secret.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
@@ -21,11 +21,8 @@ export interface PreparedChange {
   readonly make: (turn: Turn) => ApiResponse;
 }
 
-/** A change that a deployment needs: its rollback after a failure or its deadline, or its second step. */
-export interface DeploymentChange {
-  readonly kind: "deploymentOverdue" | "isolationDue";
-  readonly deploymentId: string;
-}
+/** A change that Marathon begins: the rollback of a deployment after a failure or its deadline, its second step, or the end of a preview. */
+export type OwnChange = Extract<MarathonTimer, { kind: "deploymentOverdue" | "isolationDue" | "expiryDue" }>;
 
 /**
  * The queue of changes, most of which come from REST requests. One change is in progress at a time, possibly across several
@@ -36,7 +33,7 @@ export interface ChangeState {
   inProgress:
     | { readonly requestId?: string; readonly principal?: string | undefined; readonly work: Sliced<PreparedChange> }
     | undefined;
-  readonly waiting: (ApiRequestEvent | DeploymentChange)[];
+  readonly waiting: (ApiRequestEvent | OwnChange)[];
   /** The requests that wait for the master's agent list. */
   readonly awaitingAgents: ApiRequestEvent[];
   /** The requests that have waited for that list. They do not wait a second time. */

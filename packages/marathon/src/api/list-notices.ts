@@ -1,4 +1,4 @@
-import { appState, appStateEmbeds } from "@mesolite/api";
+import { appState, appStateEmbeds, type NoticeList } from "@mesolite/api";
 import { inTurns, oneLine } from "@mesolite/base";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
@@ -195,4 +195,24 @@ function problemOf(state: MarathonState, app: App, nowMs: number): Omit<Notice, 
 /** A user who may view the tasks of one container sees the ID of the pod. */
 function userOf({ pod, user }: App): string | undefined {
   return pod ? (pod.containers[0]?.user ?? pod.user) : user;
+}
+
+/** Without a health check, a crash in its first ten seconds still makes a release fail. */
+const [provenAfterMs, listedForMs, maxReleases] = [11_000, 600_000, 20];
+
+export function* recentReleases(state: MarathonState, nowMs: number, canView: CanView): Sliced<NoticeList["releases"]> {
+  const found: NonNullable<NoticeList["releases"]>[number][] = [];
+  for (const id of state.root.groups.keys()) {
+    for (const { number, kind, outcome, principal, revision, version, endedAtMs = Date.parse(version) } of releasesOf(
+      state,
+      id,
+    )) {
+      const isListed =
+        kind !== "snapshot" && outcome === "succeeded" && nowMs > endedAtMs + provenAfterMs && nowMs < endedAtMs + listedForMs;
+      if (isListed && canView(id))
+        found.push({ id, number, principal, commit: revision?.commit, untilMs: wallClockMs(state, endedAtMs) + listedForMs });
+    }
+    yield workPerApp;
+  }
+  return found.sort((a, b) => a.untilMs - b.untilMs).slice(-maxReleases);
 }

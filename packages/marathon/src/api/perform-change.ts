@@ -7,12 +7,13 @@ import { extendDeadline } from "../deployments/deployment-timers.ts";
 import { failedAppOf, prepareFailure } from "../deployments/fail-deployment.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { viewOf } from "../permissions/permissions.ts";
+import { prepareExpiry } from "../releases/expire-project.ts";
 import { prepareIsolation } from "../releases/isolate-release.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { clearTimer, type ReadContext, setTimer, type Turn } from "../turn.ts";
 import { pollReservations } from "../volumes/poll-reservations.ts";
 import { errorResponse, flag } from "./responses.ts";
-import type { ChangeState, PreparedChange, DeploymentChange } from "./change-state.ts";
+import type { ChangeState, PreparedChange, OwnChange } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { labelWarnings, warningHeader } from "./warning-header.ts";
 import { findObjections, refusalOf } from "../objections/find-objections.ts";
@@ -58,7 +59,7 @@ export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: 
 }
 
 /** Marathon initiates this change, so the queue limit does not apply. */
-export function queueChange(changes: ChangeState, turn: Turn, change: DeploymentChange): void {
+export function queueChange(changes: ChangeState, turn: Turn, change: OwnChange): void {
   changes.waiting.push(change);
   scheduleNextStep(changes, turn);
 }
@@ -70,9 +71,9 @@ export function continueChange(changes: ChangeState, turn: Turn): void {
   if (next) begin(changes, turn, next);
 }
 
-function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | DeploymentChange): void {
+function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | OwnChange): void {
   if (event.kind !== "apiRequest") {
-    changes.inProgress = { work: deploymentWork(turn, event) };
+    changes.inProgress = { work: ownWork(turn, event) };
     return advance(changes, turn);
   }
   const found = findRoute(event.method, normalizePath(event.path));
@@ -159,8 +160,10 @@ function* withLabelWarnings(now: ReadContext, request: ApiRequestEvent, work: Sl
   };
 }
 
-function* deploymentWork(now: ReadContext, { kind, deploymentId }: DeploymentChange): Sliced<PreparedChange> {
-  const end = yield* (kind === "isolationDue" ? prepareIsolation : prepareFailure)(now, deploymentId);
+function* ownWork(now: ReadContext, change: OwnChange): Sliced<PreparedChange> {
+  const end = yield* change.kind === "expiryDue"
+    ? prepareExpiry(now, change.id)
+    : (change.kind === "isolationDue" ? prepareIsolation : prepareFailure)(now, change.deploymentId);
   return {
     make(turn) {
       end(turn);

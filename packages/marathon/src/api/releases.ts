@@ -9,6 +9,9 @@ import {
   type SecretPlan,
 } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
+import { addedExpiries } from "../objections/added-expiry.ts";
+import { refusalOf } from "../objections/find-objections.ts";
+import { expiryRefusal, setExpiries } from "../releases/expire-project.ts";
 import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../permissions/permissions.ts";
@@ -117,6 +120,11 @@ export const createRelease: Change = function* (now, _params, request) {
   const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));
   if (unlisted !== undefined)
     return refused(invalid([violation("/projects", `${unlisted} is not the absolute ID of a definition`)]));
+  const unfit = expiryRefusal(state, request, projects);
+  if (unfit) return refused(unfit);
+  // This objection is enforced even if the request does not ask for that.
+  const unwanted = now.isDryRun ? undefined : refusalOf(yield* addedExpiries({ state, projects }), request.query);
+  if (unwanted) return refused(unwanted);
   const stuck = ids.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
   let orphans: readonly string[] = [];
   // An unchanged value needs the permission too, because the response would confirm a guess.
@@ -141,6 +149,7 @@ export const createRelease: Change = function* (now, _params, request) {
       plans = yield* restartUsers(state, draft, visible, canView);
       if (visible.length > 0) scope = yield* scopeOf(draft);
     },
+    revisionOf: (id) => projects.get(id)?.revision,
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
   });
   const written = sent.flatMap(({ name, value, ...rest }) =>
@@ -159,6 +168,7 @@ export const createRelease: Change = function* (now, _params, request) {
     make: (turn) => {
       const response = make(turn);
       if (response.status === 200) recordOrigins?.(turn);
+      if (response.status === 200) setExpiries(turn, projects);
       const created = response.status === 200 && scope ? stageSecrets(turn, visible, scope) : [];
       if (created.length > 0) saveSecrets(turn, created);
       return response;
@@ -182,13 +192,13 @@ function visibleReleases(state: MarathonState, id: string, caller: Caller): Resu
   return state.root.groups.has(id) ? ok(releasesOf(state, id)) : err({ kind: "groupNotFound", id });
 }
 
-function releaseJson(release: KeptRelease, canView: CanView): Release {
-  const { number, version, principal, kind, restores, outcome } = release;
+export function releaseJson(release: KeptRelease, canView: CanView): Release {
+  const { number, version, principal, kind, revision, restores, outcome } = release;
   const changes = release.changes.filter(({ id }) => canView(id));
   const secrets = release.secrets.filter((name) => canView(secretPath(name)));
   const discardedSecrets = release.discardedSecrets?.filter((name) => canView(secretPath(name)));
   const reason = release.reason && release.content.apps.every(({ id }) => canView(id)) ? release.reason : undefined;
-  return { number, version, principal, kind, restores, outcome, reason, changes, secrets, discardedSecrets };
+  return { number, version, principal, kind, revision, restores, outcome, reason, changes, secrets, discardedSecrets };
 }
 
 export const rollBackRelease: Change = function* (now, [path = ""], request) {

@@ -6,6 +6,7 @@ import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { listKeptImages } from "./kept-images.ts";
+import { listProjects, restartProject, startProject, stopProject } from "./projects.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { listAppSummaries } from "./app-summaries.ts";
 import { applyDefinitions } from "./apply.ts";
@@ -49,6 +50,7 @@ import { getRunQueue } from "./run-queue.ts";
 import { deleteSecret, listSecrets, putSecret, type SealBody, sealBody } from "./secrets.ts";
 import { getService, serviceHandlers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
+import { changeVariables, listVariables, sealVariables } from "./variables.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { listVolumeBackups } from "./volume-backups.ts";
 import { deleteVolumeOperation, getVolumeOperation, listVolumeOperations, postVolumeOperations } from "./volume-operations.ts";
@@ -180,6 +182,12 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   patchGroup: { change: patchGroup },
   deleteGroup: { change: deleteGroup },
   apply: { change: applyDefinitions },
+  listProjects: { read: listProjects },
+  stopProject: { change: stopProject },
+  startProject: { change: startProject },
+  restartProject: { change: restartProject },
+  listVariables: { read: listVariables },
+  changeVariables: { write: changeVariables, sealBody: sealVariables },
   createRelease: { change: createRelease, sealBody: sealRelease },
   listReleases: { read: listReleases },
   rollBackRelease: { change: rollBackRelease },

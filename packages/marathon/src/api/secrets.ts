@@ -6,7 +6,7 @@ import { type JobDefinition, type Secret, type SecretList, secretValueSchema } f
 import { err, isComposeService, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
-import { storeSecret } from "../deployments/settle-secrets.ts";
+import { forgetSecret, storeSecret } from "../deployments/settle-secrets.ts";
 import type { ApiResponse } from "../messages.ts";
 import {
   canDecrypt,
@@ -26,7 +26,6 @@ import { routeSecrets, namedSecrets, secretNameProblem } from "../runspec/secret
 import type { MarathonState } from "../state/marathon-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
-import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { lastHealthy } from "../versions/version-health.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
@@ -36,7 +35,10 @@ import type { Params, Read, Write } from "./request.ts";
  * The maximum size of a secret. It is small because Linux limits an environment variable to 128 KiB, and because every launch
  * sends the task's secrets to the agent.
  */
-const maxBytes = 64 * 1024;
+export const maxBytes = 64 * 1024;
+
+/** A variable is stored as the secret `PROJECT/.env/NAME`. No request can give a secret such a name, or pass one to a task. */
+export const variableInfix = "/.env/";
 
 /** Encrypts the secrets in the body of a write, before it reaches the core. */
 export type SealBody = (
@@ -75,7 +77,7 @@ export function sealValue(
   return ok({ sealed, keyId: seal.keyId, sameAs });
 }
 
-const noKey =
+export const noKey =
   "Marathon has no key to encrypt secrets with. Start every Marathon of this cluster with --secret_key_file=FILE. " +
   "FILE must contain the same 32 bytes on every host. To create it, run: head -c 32 /dev/urandom > FILE";
 
@@ -94,7 +96,9 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
 }
 
 export const listSecrets: Read = (state, _params, request) => {
-  const names = [...state.secrets.keys()].filter((name) => !forbidden(state, request, "view_apps", secretPath(name))).sort();
+  const names = [...state.secrets.keys()]
+    .filter((name) => !name.includes(variableInfix) && !forbidden(state, request, "view_apps", secretPath(name)))
+    .sort();
   const users = usersBySecret(state, request);
   const { seal } = request;
   const encryption = seal?.countPending && { keyId: seal.keyId, pending: seal.countPending() };
@@ -156,10 +160,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
     const message = `Secret '${name}' is used by ${names}. New tasks cannot start without the secret. To delete it anyway, use '?force=true'`;
     return refusalResponse({ kind: "conflict", code: "inUse", message });
   }
-  state.secrets.delete(name);
-  state.reencryptions.delete(name);
-  state.certificates.revision++;
-  turn.persist(storeKeys.secret(name), undefined);
+  forgetSecret(turn, name);
   return { status: 204 };
 };
 

@@ -30,6 +30,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
     turn.persist(storeKeys.group(id), group ?? undefined);
     if (!group) state.releases.deleteGroup(turn, id);
   }
+  state.projects.follow(turn, change);
   keepRootVersion(turn, after.version, change, encoded.rootVersion);
   turn.publish("group_change_success", { groupId: "/", version: after.version });
 }

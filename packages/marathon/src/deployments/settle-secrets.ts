@@ -92,3 +92,11 @@ export function discardPending(turn: Turn, secrets: readonly PendingSecret[]): v
     if (names.length > 0) releases.put(turn, { ...release, discardedSecrets: [...(release.discardedSecrets ?? []), ...names] });
   }
 }
+
+export function forgetSecret(turn: Turn, name: string): void {
+  const { state } = turn;
+  state.secrets.delete(name);
+  state.reencryptions.delete(name);
+  state.certificates.revision++;
+  turn.persist(storeKeys.secret(name), undefined);
+}

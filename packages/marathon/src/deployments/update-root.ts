@@ -69,7 +69,7 @@ export interface UpdateOptions {
   readonly isRestore?: boolean;
   /** If set, a conflicting deployment is not cancelled. Only the apps of this update are removed from that deployment. */
   readonly detaches?: true;
-  /** Changes the order of the steps of a rollback. */
+  /** Changes the order of the steps of a rollback or a stop. */
   readonly reorder?: (steps: DeploymentPlan["steps"]) => DeploymentPlan["steps"];
   /** Divides the changed apps into sets that each get their own deployment. */
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
@@ -225,10 +225,11 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(copies.length > 0 && { copies: copies.map(({ copy }) => copy) }),
     ...(isolates.length > 0 && { isolates }),
   };
+  const steps = options.reorder?.(forward.steps) ?? forward.steps;
   const plan: DeploymentPlan =
     options.returnsBecause === undefined
-      ? { ...forward, ...inheritedRollouts(state, conflicting, change) }
-      : { ...forward, steps: options.reorder?.(forward.steps) ?? forward.steps, isReturn: true };
+      ? { ...forward, steps, ...inheritedRollouts(state, conflicting, change) }
+      : { ...forward, steps, isReturn: true };
   const affected = affectedApps(plan).length / appsPerWorkUnit;
   yield affected;
   const deployment = beginDeployment(plan);

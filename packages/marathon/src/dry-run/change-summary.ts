@@ -1,9 +1,9 @@
 import type { AppPlan, GroupPlan } from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
 import { capacityBounds, strategyOf } from "../model/replace.ts";
-import { runsSameCode } from "../permissions/runs-same-code.ts";
 import { withheldPrivileges } from "../permissions/withheld-privileges.ts";
 import { scheduleText } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -57,7 +57,8 @@ export function* summarizeChange(
       users[0] === id ? { appId, containerPath, to } : [],
     );
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
-    const ofPolicy = after && !(before && runsSameCode(before, after)) ? withheldPrivileges(state.config, root, after) : [];
+    const [known, withheld = []] = [before, after].map((app) => (app ? withheldPrivileges(state.config, root, app) : []));
+    const ofPolicy = isSameJson(known, withheld) ? [] : withheld;
     const warnings = after
       ? warningsOf(sized(state, after), root, { replacesAll, unchanged, labelIssues: newLabelIssuesOf(before, after), ofPolicy })
       : [];

@@ -224,13 +224,19 @@ function unreachableAgentText({ instances, host }: CauseOf<"unreachable">): stri
   return instances === 1 ? `the unreachable agent ${host}` : `unreachable agents, including one on ${host}`;
 }
 
+const endTexts: Readonly<Record<string, string>> = {
+  TASK_FINISHED: "exited",
+  TASK_KILLED: "was stopped",
+  TASK_ERROR: "was rejected",
+};
+
 function failureText({ runId, atMs, host, state, reason, message }: CauseOf<"tasksFail">, nowMs: number): string {
   const when = `${spanText(nowMs - atMs)} ago${host === "" ? "" : ` on ${host}`}`;
   if (runId !== undefined) return `the last run, ${runId}, failed ${when}: ${message || "no message"}`;
   const loss = agentLossText({ state, reason });
   if (loss) return `a task was lost ${spanText(nowMs - atMs)} ago, because its agent ${host === "" ? "" : `${host} `}${loss}`;
   // Keep only the first paragraph, because Mesos appends pages of kernel statistics after an empty line.
-  return `the last task terminated ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
+  return `the last task ${endTexts[state ?? ""] ?? "failed"} ${when}${detail(message.split("\n\n", 1)[0])}`;
 }
 
 function unconfirmedText(
@@ -516,7 +522,7 @@ const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   imageFailed:
     'check the image name. For a private registry, run "mesolite registry login HOST"; for an image on your computer, run "mesolite image push NAME" and apply again',
   healthCheckFailed: "fix the health check, or the problem that it detects",
-  other: "fix the cause of the task failures; check the task logs",
+  other: 'find out why the program exits: "mesolite logs APP --previous" prints its last output',
 };
 
 const delayEnds = {

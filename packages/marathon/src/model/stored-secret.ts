@@ -71,6 +71,8 @@ export interface SecretSeal {
   readonly keyId: string;
   /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
+  /** Only for the variables of projects. */
+  readonly decrypt?: ((sealed: string, name: string) => Uint8Array | undefined) | undefined;
   /** Whether a ciphertext has this value. Not needed if equal values have equal ciphertexts. */
   readonly matches?: ((sealed: string, value: Uint8Array, name: string) => boolean) | undefined;
   /** Returns the number of stored records that are still to be converted to this key. */

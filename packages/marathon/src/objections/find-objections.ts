@@ -2,6 +2,7 @@
 import type { Objection } from "@mesolite/api";
 import type { Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
+import { addedExpiries } from "./added-expiry.ts";
 import { databaseVersions } from "./database-versions.ts";
 import { hiddenData } from "./hidden-data.ts";
 import { lostFiles } from "./lost-files.ts";
@@ -20,6 +21,7 @@ const rules: readonly Rule[] = [
   databaseVersions,
   hiddenData,
   lostFiles,
+  addedExpiries,
   openedAccess,
 ];
 

@@ -9,7 +9,11 @@ import type { ReviewedChange, Rule } from "./reviewed-change.ts";
 
 export const unsetVariables: Rule = function* ({ state, update, projects }) {
   const found: Objection[] = [];
-  for (const [groupId, { services }] of projects) {
+  for (const [groupId, { services, differingVariables: differing = [] }] of projects) {
+    if (differing.length > 0) {
+      const text = `${groupId} has another stored value for ${differing.join(", ")} than your shell or .env file. To deploy the stored values, unset yours, or ignore the file with --env-file /dev/null. To change a stored value, run "mesolite env set NAME -p ${groupId}".`;
+      found.push({ code: "variableDiffers", id: groupId, text });
+    }
     const missing = { variable: new Set<string>(), file: new Set<string>() };
     const known = state.origins.ofGroup(groupId).flatMap(({ source }) => source?.inputs ?? []);
     const setInProject = new Set(known.flatMap((input) => (input.state === "set" ? input.name : [])));
@@ -38,7 +42,7 @@ export const unsetVariables: Rule = function* ({ state, update, projects }) {
     );
     if (first !== undefined)
       texts.push(
-        `${groupId} would lose the ${more.length > 0 ? `values of ${names}, which are` : `value of ${names}, which is`} not set here. Provide the project's .env file, or name it with --env-file. To deploy without a value, set the variable to empty, as in "${first}= mesolite apply".`,
+        `${groupId} would lose the ${more.length > 0 ? `values of ${names}, which are` : `value of ${names}, which is`} not set here. Provide the project's .env file, name it with --env-file, or store it with "mesolite env import". To deploy without a value, set the variable to empty, as in "${first}= mesolite apply".`,
       );
     for (const text of texts) found.push({ code: "variableUnset", id: groupId, text });
   }

@@ -23,6 +23,7 @@ export interface ReleaseOptions extends UpdateOptions {
   readonly groupIds: () => readonly string[];
   /** Returns the secrets whose new values an app gets. */
   readonly secretsOf?: (appId: string) => readonly string[];
+  readonly revisionOf?: ((groupId: string) => Release["revision"]) | undefined;
   readonly restores?: KeptRelease;
   /** The update is the second step of the newest release, so a rollback undoes both. A CLI of release 0.4.0 sends it. */
   readonly continues?: boolean;
@@ -62,7 +63,7 @@ function* prepareRelease(
   groupId: string,
   named: readonly string[],
   { after, deployment: { plan } }: PreparedUpdate,
-  { restores, continues, secretsOf = () => [] }: ReleaseOptions,
+  { restores, continues, revisionOf, secretsOf = () => [] }: ReleaseOptions,
 ): Sliced<(turn: Turn) => void> {
   if (!restores && !named.some((id) => plan.change.apps[id])) return () => {};
   const last = releasesOf(state, groupId).at(-1);
@@ -104,6 +105,7 @@ function* prepareRelease(
       version: plan.version,
       principal: plan.principal,
       kind: restores ? "rollback" : "update",
+      revision: restores?.revision ?? revisionOf?.(groupId),
       restores: restores?.number,
       previous: replaced ? replaced.previous : previous,
       outcome: awaits.length > 0 ? "deploying" : "succeeded",

@@ -25,6 +25,7 @@ import type { MatchProgress } from "./match-progress.ts";
 import type { Counters } from "./metrics.ts";
 import type { MissingAgents } from "./missing-agents.ts";
 import type { MoveState } from "./move-state.ts";
+import type { ProjectState } from "./project-state.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { Releases } from "./release-state.ts";
 import type { RequestState } from "./request-state.ts";
@@ -60,6 +61,7 @@ export interface MarathonState {
   readonly rootVersions: RootVersion[];
   readonly releases: Releases;
   readonly origins: ServiceOrigins;
+  readonly projects: ProjectState;
   readonly authors: VersionAuthors;
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;

@@ -9,6 +9,8 @@ export interface ReleaseRecord extends Release {
   readonly previous?: number | undefined;
   /** The unfinished deployments of its apps. They may include that of an earlier release. */
   readonly awaits: readonly string[];
+  /** When its last deployment ended. Absent if it had none, and in the records of release 0.4.0. */
+  readonly endedAtMs?: number | undefined;
 }
 
 /** Stored apart from the record, because it is large and rarely changes. */
@@ -63,13 +65,17 @@ export class Releases {
   }
 
   /** Records that a deployment has finished or, with a reason, that it stopped before completion. */
-  endDeployment(store: Store, deploymentId: string, reason?: { readonly code: string; readonly message: string }): void {
+  endDeployment(
+    store: Store & { readonly nowMs: number },
+    deploymentId: string,
+    reason?: { readonly code: string; readonly message: string },
+  ): void {
     for (const release of [...this.#deploying.values()]) {
       if (!release.awaits.includes(deploymentId)) continue;
       const awaits = reason ? [] : release.awaits.filter((id) => id !== deploymentId);
       const stopped = reason && (["cancelled", "superseded", "rolledBack"].includes(reason.code) ? "cancelled" : "failed");
       const outcome = stopped ?? (awaits.length > 0 ? "deploying" : "succeeded");
-      this.put(store, { ...release, awaits, outcome, reason: reason?.message });
+      this.put(store, { ...release, awaits, outcome, endedAtMs: store.nowMs, reason: reason?.message });
     }
   }
 

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { daemons } from "@mesolite/base/daemons";
 import type { ComponentName } from "@mesolite/api";
 import { addressAttribute } from "@mesolite/marathon";
 import { type MachineView, marathonPrincipal } from "@mesolite/membership";
@@ -240,6 +241,8 @@ function agentSettings(machine: Machine): Settings {
     systemd_enable_support: String(config.supervisor === "systemd"),
     // The operator changes resources and attributes by running `init` or `join` again.
     reconfiguration_policy: "any",
+    gc_disk_margin: "0.2",
+    proxy_admin_url: proxyAdminUrlOf(config),
     // The agent repairs a damaged checkpoint, and stops a task that fills the disk.
     strict: "false",
     min_free_disk: "1GB",
@@ -281,6 +284,12 @@ function proxySettings({ layout, config }: Machine): Settings {
     daemon_addresses: `file://${layout.daemonAddresses}`,
     daemon_ports: `file://${layout.daemonPorts}`,
   };
+}
+
+function proxyAdminUrlOf({ flags, ip }: MachineConfig): string {
+  const host = operatorFlag(flags, "proxy", "admin_ip") || localAddressOf(ip);
+  const port = operatorFlag(flags, "proxy", "admin_port") ?? daemons.proxy.ports.admin_port.default;
+  return `http://${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
 /** The parent cgroup of the tasks of a machine that may share its host with others. */

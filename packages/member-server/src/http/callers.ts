@@ -28,7 +28,7 @@ export class Callers implements Secrets {
   callerOf(principal: string): Caller | undefined {
     const found = this.#find(principal);
     const groups = found?.groups ?? [];
-    return found && { principal, role: found.role, groups, teams: teamNamesOf({ groups }) };
+    return found && { principal, role: found.role, groups, teams: teamNamesOf({ groups }), projects: found.projects };
   }
 
   #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hashes: readonly string[] }) | undefined {
@@ -46,6 +46,12 @@ export class Callers implements Secrets {
       users.filter(({ name }) => name === principal),
       Date.now(),
     );
-    return user && { ...userOf(user), hashes: [user, ...(user.sessions ?? [])].map(({ passwordSha256 }) => passwordSha256) };
+    return (
+      user && {
+        ...userOf(user),
+        projects: user.token?.projects,
+        hashes: [user, ...(user.sessions ?? [])].map(({ passwordSha256 }) => passwordSha256),
+      }
+    );
   }
 }

@@ -21,12 +21,24 @@ export const tokenRoutes = {
 
   async createToken(request, caller, context) {
     const change = accessChanger(request, context);
-    const { name, team: wanted, lifetimeSeconds = defaultLifetimeSeconds } = await readJsonBody(request, tokenRequestSchema);
+    const {
+      name,
+      team: wanted,
+      projects,
+      lifetimeSeconds = defaultLifetimeSeconds,
+    } = await readJsonBody(request, tokenRequestSchema);
     context.audit.recordSubjects(request.raw, [tokenPrincipalPrefix + name]);
     const team = chosenTeam(caller, wanted, "token");
     if (team === undefined) throw new ClusterError("invalidField", "A token belongs to one team. Name it with --team");
     const [password, createdAtMs] = [clusterPassword(), Date.now()];
-    const token = { name, team, createdBy: caller.principal, createdAtMs, expiresAtMs: createdAtMs + lifetimeSeconds * 1_000 };
+    const token = {
+      name,
+      team,
+      projects,
+      createdBy: caller.principal,
+      createdAtMs,
+      expiresAtMs: createdAtMs + lifetimeSeconds * 1_000,
+    };
     const stored = namedTokens(await change((state) => addToken(state, token, verifiersOf(password))));
     const principal = stored.find((one) => one.name === name && one.team === team)?.principal ?? tokenPrincipalPrefix + name;
     context.audit.recordSubjects(request.raw, [principal]);

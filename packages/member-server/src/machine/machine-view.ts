@@ -29,7 +29,9 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
       ...storedUser(userOf(user)),
       publicKey: user.publicKey,
       ...(user.sessions && { sessions: user.sessions.map(({ publicKey, expiresAtMs }) => ({ publicKey, expiresAtMs })) }),
-      ...(user.token && { token: { expiresAtMs: user.token.expiresAtMs } }),
+      ...(user.token && {
+        token: { expiresAtMs: user.token.expiresAtMs, ...(user.token.projects && { projects: user.token.projects }) },
+      }),
     })),
     teams: teamsOf(state),
     masters,

@@ -61,6 +61,7 @@ export const notificationRoutes = {
       name: body.name ?? "",
       format,
       team,
+      releases: body.releases,
       target,
       createdBy: caller.principal,
       createdAtMs: Date.now(),

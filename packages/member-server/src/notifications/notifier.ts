@@ -20,6 +20,7 @@ import {
   notificationsOf,
   type PendingChanges,
   type ProblemSurvey,
+  releaseNews,
   settingsOf,
   storageProblem,
   teamsOf,
@@ -161,7 +162,7 @@ export class Notifier {
     );
     const ofStorage = await this.#storageProblems().catch(() => undefined);
     return {
-      problems: [...ofCluster, ...noticeProblems(list?.notices ?? []), ...(ofStorage ?? [])],
+      problems: [...ofCluster, ...noticeProblems(list?.notices ?? []), ...(ofStorage ?? []), ...releaseNews(list?.releases)],
       unsettled: list?.unsettled,
       marathonLeadsMs: list?.omitted === 0 && ofStorage ? list.leadsMs : undefined,
     };

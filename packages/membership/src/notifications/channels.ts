@@ -15,8 +15,8 @@ export function notificationsOf({ notifications }: ClusterState): NotificationSt
   return notifications ?? { channels: [], incidents: [] };
 }
 
-export function publicChannel({ name, format, team, target, createdBy, createdAtMs, failure }: ChannelRecord): Channel {
-  return { name, format, team, target, createdBy, createdAtMs, failure };
+export function publicChannel({ name, format, team, releases, target, createdBy, createdAtMs, failure }: ChannelRecord): Channel {
+  return { name, format, team, releases, target, createdBy, createdAtMs, failure };
 }
 
 export function channelsFor(state: ClusterState, caller: Whoami): ChannelRecord[] {

@@ -5,12 +5,13 @@
 import type { Problem } from "@mesolite/api";
 import { teamNameOf } from "../team-groups.ts";
 import type { ChannelRecord, Incident, NotificationState } from "./notification-state.ts";
-import { isNotice, topicOf } from "./problems.ts";
+import { isNews, isNotice, topicOf } from "./problems.ts";
 
 /** How long a problem must last, by topic. A restart or an election is shorter, and a failure in the past needs no confirmation. */
 const startDelaysMs: Readonly<Record<string, number>> = {
   job: 0,
   release: 0,
+  released: 0,
   backup: 0,
   missing: 10_000,
   machine: 30_000,
@@ -99,9 +100,9 @@ function mergedApps(...problems: readonly Problem[]): readonly string[] | undefi
 
 /** Replaces the problems beyond a limit with one summary. The problems of machines do not count toward the limit for all teams. */
 function withinLimits(problems: readonly Problem[], open: ReadonlyMap<string, Problem>): ReadonlyMap<string, Problem> {
-  const counted = [...open.values()].filter((one) => topicOf(one) !== "more");
-  const kept = new Map<string, Problem>();
-  for (const problem of problems) {
+  const counted = [...open.values()].filter((one) => topicOf(one) !== "more" && !isNews(one));
+  const kept = new Map(problems.filter(isNews).map((one) => [one.key, one]));
+  for (const problem of problems.filter((one) => !isNews(one))) {
     const isTeamFull = counted.filter(({ team }) => team === problem.team).length >= limits.perTeam;
     const isFull = isTeamFull || (problem.team !== undefined && counted.length >= limits.open);
     const team = isTeamFull ? problem.team : undefined;
@@ -121,8 +122,8 @@ function withinLimits(problems: readonly Problem[], open: ReadonlyMap<string, Pr
   return kept;
 }
 
-function receives({ name, format, team }: ChannelRecord, problem: Problem): boolean {
-  if (format === "heartbeat" || problem.key === `channel:${name}`) return false;
+function receives({ name, format, team, releases }: ChannelRecord, problem: Problem): boolean {
+  if (format === "heartbeat" || problem.key === `channel:${name}` || (isNews(problem) && !releases)) return false;
   return team === undefined || team === problem.team || (problem.apps ?? []).some((id) => teamNameOf(id) === team);
 }
 
@@ -133,7 +134,7 @@ export function dueEvent(incident: Incident, channel: ChannelRecord, nowMs: numb
   const { startedAtMs, endedAtMs = Infinity, announcedTo, resolvedTo } = incident;
   const { id, createdAtMs, failure } = channel;
   if (!receives(channel, incident) || resolvedTo.includes(id) || nowMs > endedAtMs + maxDeliveryMs) return undefined;
-  if (announcedTo.includes(id)) return endedAtMs === Infinity ? undefined : "resolved";
+  if (announcedTo.includes(id)) return endedAtMs === Infinity || isNews(incident) ? undefined : "resolved";
   const isGivenUp = failure !== undefined && nowMs > Math.max(startedAtMs, failure.sinceMs) + maxDeliveryMs;
   return createdAtMs > endedAtMs || isGivenUp ? undefined : "problem";
 }

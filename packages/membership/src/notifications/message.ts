@@ -3,10 +3,11 @@ import { spanText } from "@mesolite/base";
 import { teamNameOf } from "../team-groups.ts";
 import type { IncidentEvent } from "./incidents.ts";
 import type { Incident } from "./notification-state.ts";
+import { isNews } from "./problems.ts";
 
 /** The body of a webhook. */
 export interface Message extends Pick<Incident, "kind" | "subject" | "team" | "title" | "cause" | "fix" | "apps"> {
-  readonly type: IncidentEvent | "test";
+  readonly type: IncidentEvent | "release" | "test";
   /** The same in a problem's message and in its resolution. */
   readonly incident: string;
   readonly cluster: string;
@@ -31,7 +32,7 @@ export function messageOf(
   const { key, kind, subject, team, title, cause, fix, page, startedAtMs, endedAtMs = startedAtMs } = incident;
   const apps = incident.apps?.filter((id) => audience === undefined || teamNameOf(id) === audience);
   const common = {
-    type,
+    type: isNews(incident) ? ("release" as const) : type,
     incident: `${key}@${startedAtMs}`,
     cluster,
     kind,

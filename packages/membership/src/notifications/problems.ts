@@ -112,6 +112,23 @@ export function noticeProblems(notices: NoticeList["notices"]): Problem[] {
   return firstOfEachKey(problems);
 }
 
+/** A successful release is delivered like a past failure, but only to the channels that want it, and without a resolution. */
+export function releaseNews(releases: NoticeList["releases"] = []): Problem[] {
+  return releases.map(({ id, number, principal, commit, untilMs }) => ({
+    key: `released:${id}#${number}`,
+    kind: "releaseSucceeded",
+    subject: id,
+    team: teamNameOf(id),
+    title: `Release ${number} of ${id}${principal ? ` by ${principal}` : ""} has succeeded${commit ? ` (${oneLine(commit.slice(0, 8), 8)})` : ""}`,
+    page: `/releases/${encodeURIComponent(id)}`,
+    untilMs,
+  }));
+}
+
+export function isNews(problem: Pick<Problem, "key">): boolean {
+  return topicOf(problem) === "released";
+}
+
 /** @param storedMiB the measured disk usage of the team */
 export function storageProblem({ name, limit, enforcesDiskLimit }: Team, storedMiB: number): Problem | undefined {
   const limitMiB = limit["disk"] ?? Infinity;

@@ -40,6 +40,9 @@ export class ContinuousFile {
   /** Undefined if the file is not a task log. */
   readonly #log: RotatedFiles | undefined;
 
+  /** The rotated file of the last `readInto`. */
+  #rotated: Segment | undefined;
+
   private constructor(current: Segment, log?: RotatedFiles) {
     this.#current = current;
     this.#log = log;
@@ -108,8 +111,29 @@ export class ContinuousFile {
     return { offset: chunks[0]?.offset ?? Math.max(offset, this.#current.start), bytes };
   }
 
-  close(): Promise<void> {
-    return this.#current.file.handle.close();
+  /** Fills `buffer` from `offset` on, without allocating. The result is shorter if some of the bytes do not exist. */
+  async readInto(buffer: Buffer, offset: number): Promise<Buffer> {
+    let length = 0;
+    while (length < buffer.length) {
+      const at = offset + length;
+      const holds = (segment: Segment | undefined): boolean => segment !== undefined && segment.start <= at && at < segment.end;
+      if (at < this.#current.start && !holds(this.#rotated)) {
+        await this.#rotated?.file.handle.close();
+        this.#rotated = await this.#log?.openRotated(at, this.#current.start);
+      }
+      const segment = [this.#current, this.#rotated].find(holds);
+      if (!segment) break;
+      const wanted = Math.min(buffer.length - length, segment.end - at);
+      const { bytesRead } = await segment.file.handle.read(buffer, length, wanted, at - segment.start);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
+    return buffer.subarray(0, length);
+  }
+
+  async close(): Promise<void> {
+    await this.#rotated?.file.handle.close();
+    await this.#current.file.handle.close();
   }
 }
 

@@ -136,7 +136,8 @@ async function readTimed(
   }
 }
 
-async function firstLineSince(file: ContinuousFile, times: LineTimes, sinceMs: number): Promise<number> {
+/** Returns the offset of the first line that is not known to be older than `sinceMs`. */
+export async function firstLineSince(file: ContinuousFile, times: LineTimes, sinceMs: number): Promise<number> {
   if (times.isEmpty) return file.modifiedMs < sinceMs ? file.size : 0;
   const offset = Math.min(file.size, await times.offsetSince(sinceMs));
   if (offset === 0 || offset === file.size) return offset;

@@ -50,17 +50,28 @@ export class LineTimes {
   }
 
   /** Returns the time of the first byte of each line in the chunk, or null if it is not known. */
-  async ofLines({ offset, bytes }: FileChunk): Promise<(number | null)[]> {
-    const first = Math.max(0, (await this.#firstIndex((record) => record.offset > offset)) - 1);
-    const end = await this.#firstIndex((record) => record.offset >= offset + bytes.length);
-    const records = await this.#read(first, Math.min(end - first, bytes.length + 1));
-    const times: (number | null)[] = [];
+  ofLines({ offset, bytes }: FileChunk): Promise<(number | null)[]> {
+    const offsets: number[] = [];
+    for (let at = 0; at < bytes.length; at = bytes.indexOf(newline, at) + 1 || bytes.length) offsets.push(offset + at);
+    return this.at(offsets);
+  }
+
+  /** Returns the time of the byte at each offset. The offsets ascend, and the work grows with the distance between the outer ones. */
+  async at(offsets: readonly number[]): Promise<(number | null)[]> {
+    const [lowest = 0, highest = 0] = [offsets[0], offsets.at(-1)];
+    const first = Math.max(0, (await this.#firstIndex((record) => record.offset > lowest)) - 1);
+    const end = await this.#firstIndex((record) => record.offset > highest);
+    const records = await this.#read(first, Math.min(end - first, highest - lowest + 2));
     let next = 0;
-    for (let at = 0; at < bytes.length; at = bytes.indexOf(newline, at) + 1 || bytes.length) {
-      while ((records[next]?.offset ?? Number.POSITIVE_INFINITY) <= offset + at) next++;
-      times.push(records[next - 1]?.timeMs ?? null);
-    }
-    return times;
+    return offsets.map((offset) => {
+      while ((records[next]?.offset ?? Number.POSITIVE_INFINITY) <= offset) next++;
+      return records[next - 1]?.timeMs ?? null;
+    });
+  }
+
+  /** The time of the oldest record. Output without a time is older. */
+  async firstMs(): Promise<number | undefined> {
+    return (await this.#read(0, 1))[0]?.timeMs;
   }
 
   async close(): Promise<void> {

@@ -118,7 +118,7 @@ export function errorResponse(
 ): OwnResponse {
   const { status } = reasons[reason];
   const headers = [reasonHeader, reason, "Cache-Control", "no-store", ...more];
-  if (reason !== "maintenance") return { status, headers, body: reasonBody(reason, claim?.service.id, client) };
+  if (reason !== "maintenance") return { status, headers, body: reasonBody(reason, client) };
   const html = typeof claim?.rule.maintenance === "object" ? claim.rule.maintenance.html : undefined;
   return { status, headers: [...headers, "Content-Type", "text/html; charset=utf-8"], body: html ?? maintenancePage };
 }
@@ -127,9 +127,9 @@ const grpcCodes: Readonly<Record<number, number>> = { 400: 13, 401: 16, 403: 7, 
 const grpcUnavailable = 14;
 
 /** Returns the headers of an error for a gRPC client, which shows no response body. */
-export function grpcError(reason: Reason, { claim, client }: Pick<Traffic, "claim" | "client">): string[] {
+export function grpcError(reason: Reason, { client }: Pick<Traffic, "client">): string[] {
   const code = String(grpcCodes[reasons[reason].status] ?? grpcUnavailable);
-  const message = encodeURI(reasonBody(reason, claim?.service.id, client).trim().replace("\n", " "));
+  const message = encodeURI(reasonBody(reason, client).trim().replace("\n", " "));
   return [reasonHeader, reason, "Content-Type", "application/grpc", "grpc-status", code, "grpc-message", message];
 }
 

@@ -19,12 +19,14 @@ import type { ProxyContext } from "../proxy-context.ts";
 import { addressOf, type Claim, findBackend } from "../routing/balancer.ts";
 import type { AccessLog } from "./access-log.ts";
 import type { RouteMetrics } from "./route-metrics.ts";
+import type { ServiceCounts } from "./service-counts.ts";
 
 export interface AdminParts {
   readonly context: ProxyContext;
   readonly frontend: Frontend;
   readonly dedicatedPorts: DedicatedPorts;
   readonly metrics: RouteMetrics;
+  readonly counts: ServiceCounts;
   readonly accessLog: AccessLog | undefined;
   /** Undefined while the proxy is starting. */
   readonly follower: () => ServiceFollower | undefined;
@@ -43,6 +45,7 @@ const views = new Map<string, View>([
     "/routes",
     (parts, query) => ({ status: 200, contentType: "application/json", body: routesJson(parts, query.get("service")) }),
   ],
+  ["/traffic", ({ counts }) => jsonResponse(counts.current())],
 ]);
 
 export function adminListener(parts: AdminParts, ip: string, port: () => number): RequestListener {

@@ -26,7 +26,11 @@ test("returns 503 for a full queue, too many pending requests or a stopped core,
   expect(isDispatched).toBe(false);
   pending.abandon();
   expect([await waiting, pending.size]).toMatchObject([
-    { status: 503, contentType: "application/json", body: '{"message":"Shutting down","code":"unavailable"}' },
+    {
+      status: 503,
+      contentType: "application/json",
+      body: '{"message":"The server stopped before it could respond. Check whether the change was made, and try again","code":"unavailable"}',
+    },
     0,
   ]);
 });

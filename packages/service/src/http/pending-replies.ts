@@ -90,7 +90,11 @@ export class PendingReplies {
 
   /** Fails all pending requests because the core has stopped. */
   abandon(): void {
-    for (const requestId of [...this.#waiting.keys()]) this.settle(requestId, this.#refusal("Shutting down"));
+    for (const requestId of [...this.#waiting.keys()])
+      this.settle(
+        requestId,
+        this.#refusal("The server stopped before it could respond. Check whether the change was made, and try again"),
+      );
   }
 
   #refusal(message: string): CoreReply {

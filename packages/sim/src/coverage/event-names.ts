@@ -211,6 +211,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   steadyCheck: true,
   deploymentOverdue: true,
   isolationDue: true,
+  expiryDue: true,
   pauseEnded: true,
   drainTimedOut: true,
   publishServices: true,

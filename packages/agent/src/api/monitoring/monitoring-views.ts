@@ -1,5 +1,5 @@
 /** The endpoints that report sampled usage. Each one lists only the tasks and apps whose containers the caller may view. */
-import { type AgentUsage, type TaskUsage, type UsageHistory, usageStepMs } from "@mesolite/api";
+import { type AgentUsage, type TaskUsage, type UsageHistory } from "@mesolite/api";
 import { type ApiRequest, arrayParts, jsonReply, prometheusReply, prometheusText, textBody } from "@mesolite/http-api";
 import { agentIdOf } from "../../state/agent-state.ts";
 import type { SampleResult } from "../api-result.ts";
@@ -63,10 +63,14 @@ export function usageHistoryView({ query }: ApiRequest, context: ApiContext): Sa
   const [appId, frameworkId] = [query.get("app_id"), query.get("framework_id")];
   const selects = (owner: SeriesOwner): boolean =>
     owner.appId === appId && owner.frameworkId === (frameworkId ?? owner.frameworkId) && visibleTo(context)(owner);
-  const finish: SampleResult["finish"] = (sample, store) => {
+  const finish: SampleResult["finish"] = (sample, stores) => {
+    const store = stores[query.get("period") === "month" ? "month" : "day"];
     const untilMs = Math.max(context.nowMs, sample.atMs);
     const points = store.points(untilMs, appId === undefined ? undefined : selects);
-    return jsonReply(JSON.stringify({ stepMs: usageStepMs, untilMs, points } satisfies UsageHistory));
+    const traffic = store.traffic(untilMs, (owner) => owner.appId === appId && visibleTo(context)(owner));
+    return jsonReply(
+      JSON.stringify({ stepMs: store.stepMs, untilMs, points, ...(traffic.length > 0 && { traffic }) } satisfies UsageHistory),
+    );
   };
   return { kind: "sample", finish };
 }

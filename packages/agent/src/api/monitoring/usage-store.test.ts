@@ -1,8 +1,9 @@
 import { usageStepMs } from "@mesolite/api";
 import { expect, test } from "vitest";
 import type { SampledTask } from "./usage-sample.ts";
-import { maxUsageSeries, type SeriesOwner, usageRetentionMs, UsageStore } from "./usage-store.ts";
+import { maxUsageSeries, type SeriesOwner, UsageStore } from "./usage-store.ts";
 
+const usageRetentionMs = 24 * 3_600_000;
 const startMs = 1_000_000 * usageStepMs;
 
 function task(appId: string | undefined, used: SampledTask["used"], startedAtMs = 0): SampledTask {
@@ -55,4 +56,19 @@ test("at the limit, a new app replaces an idle app, but not a running one", () =
   expect([store.seriesCount, has("/0"), has(`/${maxUsageSeries}`)]).toEqual([maxUsageSeries, true, false]);
   store.record({ atMs: startMs + 2 * usageStepMs, tasks: [task("/0", { cpus: 1 }), task("/new", { cpus: 1 })] }, 60);
   expect([store.seriesCount, has("/0"), has("/1"), has("/new")]).toEqual([maxUsageSeries, true, false, true]);
+});
+
+test("traffic is what the proxy has counted since the last sample, also after the proxy restarts", () => {
+  const store = new UsageStore();
+  const first = { startedAtMs: 1, services: { "/a": [10, 1, 9, 2], "/idle": [1, 0, 1, 1] } } as const;
+  const second = { startedAtMs: 1, services: { ...first.services, "/a": [15, 3, 14, 3] } } as const;
+  store.recordTraffic(startMs, second, first);
+  store.recordTraffic(startMs + 1, { startedAtMs: 2, services: { "/a": [20, 0, 20, 4] } }, second);
+  store.record({ atMs: startMs, tasks: [] }, 60);
+  const restored = new UsageStore();
+  restored.restore(JSON.parse(JSON.stringify(store.stored(startMs))));
+  expect(restored.traffic(startMs, ofApp("/a"))).toEqual([{ atMs: startMs, requests: 25, errors: 2, timed: 25, seconds: 5 }]);
+  expect(restored.traffic(startMs, ofApp("/idle"))).toEqual([]);
+  expect(restored.points(startMs, ofApp("/a"))).toEqual([]);
+  expect(restored.traffic(startMs + 2 * usageRetentionMs, ofApp("/a"))).toEqual([]);
 });

@@ -1,12 +1,19 @@
-/** The CPU and memory usage of the last 24 hours, for each app and for the whole agent, in a fixed amount of memory. */
-import { sumAmounts, type UsageAmounts, type UsagePoint, usageStepMs } from "@mesolite/api";
+/** The CPU usage, memory usage and traffic of one period, for each app and for the whole agent, in a fixed amount of memory. */
+import {
+  sumAmounts,
+  type TrafficCounts,
+  type TrafficPoint,
+  type UsageAmounts,
+  type UsagePeriod,
+  usagePeriods,
+  type UsagePoint,
+  usageStepMs,
+} from "@mesolite/api";
 import type { UsageSample } from "./usage-sample.ts";
 
-export const usageRetentionMs = 24 * 3_600_000;
-/** At this limit, the series that has been idle longest is dropped. A series takes 4.6 kB. */
+/** At this limit, the series that has been idle longest is dropped. A series takes under 6 kB. */
 export const maxUsageSeries = 2_000;
 
-const slots = usageRetentionMs / usageStepMs + 1;
 /** Each step holds the used CPUs, the used memory, the allocated CPUs and the allocated memory, multiplied by seconds. */
 const width = 4;
 
@@ -14,6 +21,8 @@ export interface SeriesOwner {
   readonly frameworkId: string;
   readonly appId: string;
   readonly user: string;
+  /** The series has the counts of this machine's proxy instead. It belongs to no framework and no user. */
+  readonly isTraffic?: true | undefined;
 }
 
 interface Series {
@@ -36,16 +45,24 @@ export interface StoredStep {
 }
 
 export class UsageStore {
+  readonly stepMs: number;
+  readonly lengthMs: number;
   /** The start of the step in each slot. */
-  readonly #starts = new Float64Array(slots);
+  readonly #starts: Float64Array;
   /**
    * The time that the samples of each step cover. An app's sums are divided by this time even if the app ran for only a part of
    * it, so that an instance that moves is not counted twice when the histories of several agents are added.
    */
-  readonly #seconds = new Float64Array(slots);
-  readonly #agent = emptySums();
+  readonly #seconds: Float64Array;
+  readonly #agent: Float32Array;
   /** The series that was written last is at the end. */
   readonly #series = new Map<string, Series>();
+
+  constructor(period: UsagePeriod = "day") {
+    ({ stepMs: this.stepMs, lengthMs: this.lengthMs } = usagePeriods[period]);
+    const slots = this.lengthMs / this.stepMs + 1;
+    [this.#starts, this.#seconds, this.#agent] = [new Float64Array(slots), new Float64Array(slots), emptySums(slots)];
+  }
 
   get seriesCount(): number {
     return this.#series.size;
@@ -56,7 +73,7 @@ export class UsageStore {
    * @returns the start of the step that changed
    */
   record({ atMs, tasks }: UsageSample, seconds: number): number {
-    const stepMs = atMs - (atMs % usageStepMs);
+    const stepMs = atMs - (atMs % this.stepMs);
     const slot = this.#open(stepMs);
     this.#seconds[slot] = (this.#seconds[slot] ?? 0) + seconds;
     if (tasks.length === 0) add(this.#agent, slot, [0, 0, 0, 0]);
@@ -69,12 +86,36 @@ export class UsageStore {
     return stepMs;
   }
 
+  /** Adds what the proxy has counted since `before`. @returns the start of the step that changed */
+  recordTraffic(atMs: number, counts: TrafficCounts, before: TrafficCounts | undefined): number {
+    const stepMs = atMs - (atMs % this.stepMs);
+    this.#open(stepMs);
+    for (const [appId, sums] of Object.entries(counts.services)) {
+      const earlier = before?.startedAtMs === counts.startedAtMs ? before.services[appId] : undefined;
+      // A service that is deleted and created again starts at 0.
+      const added = earlier && earlier[0] <= sums[0] ? sums.map((sum, i) => Math.max(0, sum - (earlier[i] ?? 0))) : sums;
+      if (added[0]) this.#addToApp({ frameworkId: "", appId, user: "", isTraffic: true }, stepMs, added);
+    }
+    return stepMs;
+  }
+
+  traffic(nowMs: number, selects: (owner: SeriesOwner) => boolean): readonly TrafficPoint[] {
+    const series = [...this.#series.values()].find(({ owner }) => owner.isTraffic && selects(owner));
+    return [...this.#starts.toSorted()].flatMap((atMs) => {
+      if (!series || atMs > nowMs || nowMs - atMs >= this.lengthMs + this.stepMs) return [];
+      const [requests, errors = 0, timed = 0, seconds = 0] = read(series.sums, this.#slotOf(atMs));
+      return requests ? { atMs, requests, errors, timed, seconds } : [];
+    });
+  }
+
   /** @param selects chooses the series to add up. Without it, the result covers all tasks of the agent */
   points(nowMs: number, selects?: (owner: SeriesOwner) => boolean): readonly UsagePoint[] {
-    const all = selects ? [...this.#series.values()].flatMap(({ owner, sums }) => (selects(owner) ? [sums] : [])) : [this.#agent];
+    const all = selects
+      ? [...this.#series.values()].flatMap(({ owner, sums }) => (!owner.isTraffic && selects(owner) ? [sums] : []))
+      : [this.#agent];
     const points: UsagePoint[] = [];
-    for (let atMs = nowMs - (nowMs % usageStepMs) - usageRetentionMs; atMs <= nowMs; atMs += usageStepMs) {
-      const slot = slotOf(atMs);
+    for (let atMs = nowMs - (nowMs % this.stepMs) - this.lengthMs; atMs <= nowMs; atMs += this.stepMs) {
+      const slot = this.#slotOf(atMs);
       const seconds = this.#starts[slot] === atMs ? this.#seconds[slot] : 0;
       if (!seconds) continue;
       const average = (offset: number): UsageAmounts =>
@@ -92,7 +133,7 @@ export class UsageStore {
 
   /** Returns undefined if the step has been overwritten. */
   stored(atMs: number): StoredStep | undefined {
-    const slot = slotOf(atMs);
+    const slot = this.#slotOf(atMs);
     if (this.#starts[slot] !== atMs) return undefined;
     const apps = [...this.#series.values()]
       .map(({ owner, sums }) => ({ ...owner, sums: read(sums, slot) }))
@@ -105,18 +146,18 @@ export class UsageStore {
     const slot = this.#open(atMs);
     this.#seconds[slot] = (this.#seconds[slot] ?? 0) + seconds;
     add(this.#agent, slot, agent);
-    for (const { frameworkId, appId, user, sums } of apps) this.#addToApp({ frameworkId, appId, user }, atMs, sums);
+    for (const { sums, ...owner } of apps) this.#addToApp(owner, atMs, sums);
   }
 
   /** Returns the slot of a step. If the slot holds another step, it is cleared, and the expired series are dropped. */
   #open(stepMs: number): number {
-    const slot = slotOf(stepMs);
+    const slot = this.#slotOf(stepMs);
     if (this.#starts[slot] === stepMs) return slot;
     this.#starts[slot] = stepMs;
     this.#seconds[slot] = 0;
     clear(this.#agent, slot);
     for (const [key, { sums, lastStepMs }] of this.#series)
-      if (stepMs - lastStepMs > usageRetentionMs) this.#series.delete(key);
+      if (stepMs - lastStepMs > this.lengthMs) this.#series.delete(key);
       else clear(sums, slot);
     return slot;
   }
@@ -127,24 +168,24 @@ export class UsageStore {
     if (!series && this.#series.size >= maxUsageSeries) {
       const [oldest] = this.#series;
       // If all series are in use, the new app is not recorded. Replacing them in turn would leave no app with a history.
-      if (!oldest || stepMs - oldest[1].lastStepMs <= usageStepMs) return;
+      if (!oldest || stepMs - oldest[1].lastStepMs <= this.stepMs) return;
       this.#series.delete(oldest[0]);
     }
-    series ??= { owner, sums: emptySums(), lastStepMs: NaN };
+    series ??= { owner, sums: emptySums(this.#starts.length), lastStepMs: NaN };
     if (series.lastStepMs !== stepMs) {
       series.lastStepMs = stepMs;
       this.#series.delete(key);
       this.#series.set(key, series);
     }
-    add(series.sums, slotOf(stepMs), sums);
+    add(series.sums, this.#slotOf(stepMs), sums);
+  }
+
+  #slotOf(stepMs: number): number {
+    return (stepMs / this.stepMs) % this.#starts.length;
   }
 }
 
-function slotOf(stepMs: number): number {
-  return (stepMs / usageStepMs) % slots;
-}
-
-function emptySums(): Float32Array {
+function emptySums(slots: number): Float32Array {
   return new Float32Array(slots * width).fill(NaN);
 }
 

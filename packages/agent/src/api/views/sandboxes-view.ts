@@ -33,17 +33,23 @@ export function* sandboxesParts(context: ApiContext, query: ReadonlyMap<string, 
 }
 
 /** An entry that an earlier release stored may have only a path. The executor of a command task has the task's ID. */
-function taskOfOldEntry({ path, completedAtMs }: GcEntry): TaskSummary {
+export function taskOfOldEntry({ path, completedAtMs }: GcEntry): TaskSummary {
   return { id: executorDirectoryOf(path).split("/")[4] ?? "", state: "TASK_UNKNOWN", timestamp: completedAtMs / 1000 };
 }
 
-function taskJson({ state }: ApiContext, { path }: GcEntry, task: TaskSummary): unknown {
+/** Returns the virtual path of a terminated task's sandbox. */
+export function sandboxPathOf({ state }: ApiContext, { path }: GcEntry, task: TaskSummary): string {
   const directory = executorDirectoryOf(path);
   const [, , frameworkId = "", , executorId = ""] = directory.split("/");
   const framework = state.frameworks.get(frameworkId);
   const isReplaced = framework?.runs.has(executorId) || framework?.executors.has(executorId);
   // `latest` also resolves a sandbox that the agent created under a previous agent ID.
   const run = !isReplaced && state.newestSandboxes.get(directory) === path ? "latest" : path.slice(path.lastIndexOf("/") + 1);
+  return `${directory}/runs/${run}${task.containerId === undefined ? "" : `/tasks/${task.id}`}`;
+}
+
+function taskJson(context: ApiContext, entry: GcEntry, task: TaskSummary): unknown {
+  const [, , frameworkId = "", , executorId = ""] = executorDirectoryOf(entry.path).split("/");
   return {
     task_id: task.id,
     framework_id: frameworkId,
@@ -51,7 +57,7 @@ function taskJson({ state }: ApiContext, { path }: GcEntry, task: TaskSummary): 
     state: task.state,
     timestamp: task.timestamp,
     message: task.message,
-    path: `${directory}/runs/${run}${task.containerId === undefined ? "" : `/tasks/${task.id}`}`,
+    path: sandboxPathOf(context, entry, task),
   };
 }
 

@@ -1,8 +1,9 @@
 /** Pins an image from a registry by its digest, and an image that exists only in the agents' engines by its ID. */
 import type { ImageInspection } from "@mesolite/api";
 import { isStoredImage, labelsWith, parseImageReference, propertiesOf } from "@mesolite/base";
-import { machineName } from "@mesolite/client";
-import type { DeployedApp, ImagePin, PullPolicy } from "@mesolite/compose";
+import type { ImagePin } from "./image-pin.ts";
+import type { DeployedApp } from "./load-project.ts";
+import type { PullPolicy } from "./service-image.ts";
 
 /** Returns undefined if Marathon has no such route, or rejects the app. @param isFresh pull even if an agent has the image */
 export type Inspect = (reference: string, isFresh?: boolean) => Promise<ImageInspection | undefined>;
@@ -17,6 +18,7 @@ export async function pinImage(
   policy: PullPolicy,
   deployed: DeployedApp | undefined,
   inspect: Inspect,
+  machineName = (host: string): string => host,
 ): Promise<PinnedImage> {
   const { tag, digest } = parseImageReference(name);
   // Marathon pins the tag of a stored image.
@@ -47,7 +49,12 @@ export async function pinImage(
   // A service that an older release deployed is pinned when its registry is available again.
   if (pulled && found.image.digest && current === name && label === undefined)
     return { ...kept, forcePull: forcePullImage, ...stale };
-  return { ...kept, labels: labelsWith({ imageId: idLabelOf(found, label) }), ...stale, ...mixedCopies(name, found) };
+  return {
+    ...kept,
+    labels: labelsWith({ imageId: idLabelOf(found, label) }),
+    ...stale,
+    ...mixedCopies(name, found, machineName),
+  };
 }
 
 /** Keeps the deployed label unless an agent's copy contradicts it, so that an agent that is down causes no update. */
@@ -64,7 +71,11 @@ function loginAdvice(name: string, inspection: ImageInspection | undefined): { r
   return { warning: `if the image is private, run "mesolite registry login ${parseImageReference(name).registry}"` };
 }
 
-function mixedCopies(name: string, { copies = [] }: ImageInspection): { readonly warning: string } | undefined {
+function mixedCopies(
+  name: string,
+  { copies = [] }: ImageInspection,
+  machineName: (host: string) => string,
+): { readonly warning: string } | undefined {
   const [first] = copies;
   const other = copies.find(({ id }) => id !== first?.id);
   return (

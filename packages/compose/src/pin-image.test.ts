@@ -1,4 +1,4 @@
-import type { DeployedApp, PullPolicy } from "@mesolite/compose";
+import type { DeployedApp, PullPolicy } from "./index.ts";
 import { expect, test } from "vitest";
 import { pinImage, type PinnedImage } from "./pin-image.ts";
 

@@ -1,0 +1,73 @@
+import { scheduleSettings } from "../runspec/app/app-schedule.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { RootChange } from "../runspec/root.ts";
+import { storeKeys } from "../store-keys.ts";
+
+/** What a stop has taken from an app. */
+export type StoppedApp = Pick<App, "id" | "instances" | "onEveryAgent">;
+
+export interface Expiry {
+  /** The project's group. */
+  readonly id: string;
+  /** By the wall clock. */
+  readonly atMs: number;
+}
+
+interface Store {
+  persist(key: string, record: unknown): void;
+}
+
+/** Whether an app has instances or scheduled runs of its own. A sidecar follows its owner, and a migration has ended. */
+export function isActive({ instances, schedule, sidecar, lifecycle }: App): boolean {
+  return schedule === undefined
+    ? instances > 0 && !sidecar && lifecycle !== "once"
+    : scheduleSettings(schedule).enabled !== false;
+}
+
+/** Stored records by ID. */
+class Records<One extends { readonly id: string }> {
+  readonly #byId: Map<string, One>;
+  readonly #keyOf: (id: string) => string;
+
+  constructor(keyOf: (id: string) => string, read: <T>(prefix: string) => readonly T[]) {
+    this.#keyOf = keyOf;
+    this.#byId = new Map(read<One>(keyOf("/")).map((one) => [one.id, one]));
+  }
+
+  get(id: string): One | undefined {
+    return this.#byId.get(id);
+  }
+
+  all(): readonly One[] {
+    return [...this.#byId.values()];
+  }
+
+  put(store: Store, record: One): void {
+    this.#byId.set(record.id, record);
+    store.persist(this.#keyOf(record.id), record);
+  }
+
+  delete(store: Store, id: string): void {
+    if (this.#byId.delete(id)) store.persist(this.#keyOf(id), undefined);
+  }
+}
+
+export class ProjectState {
+  readonly stopped: Records<StoppedApp>;
+  /** An expiry outlives its group, so that it also deletes the volumes that a removal has retained. */
+  readonly expiries: Records<Expiry>;
+
+  constructor(read: <T>(prefix: string) => readonly T[]) {
+    this.stopped = new Records(storeKeys.stoppedApp, read);
+    this.expiries = new Records(storeKeys.expiry, read);
+  }
+
+  /** An app that anything has started is no longer stopped, and a new group does not inherit the expiry of an old one. */
+  follow(store: Store, { apps, groups }: RootChange): void {
+    for (const { id } of this.stopped.all()) {
+      const after = apps[id]?.after;
+      if (after === null || (after && isActive(after))) this.stopped.delete(store, id);
+    }
+    for (const { id } of this.expiries.all()) if (groups[id]?.before === null) this.expiries.delete(store, id);
+  }
+}

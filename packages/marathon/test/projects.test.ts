@@ -1,0 +1,116 @@
+import { decodeBase64 } from "@mesolite/wire";
+import { describe, expect, it } from "vitest";
+import { cluster } from "./cluster.ts";
+import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
+import { resident } from "./resident-app.ts";
+
+const [hourMs, labels] = [3_600_000, { MESOLITE_COMPOSE_SERVICE: "x" }];
+const uses = (source: string) => ({ secrets: { s: { source } }, env: { KEY: { secret: "s" } } });
+const releaseOf = (name: string, more = {}) => ({
+  definitions: [
+    {
+      id: `/${name}`,
+      apps: [{ ...resident(`/${name}/db`), labels }, sleepApp(`/${name}/web`, 3, { labels, ...uses(`${name}/key`) })],
+    },
+  ],
+  secrets: { [`${name}/key`]: { value: "a" } },
+  projects: { [`/${name}`]: { namedBy: "command", checkout: [], files: [], fixedVolumes: [], services: {}, ...more } },
+});
+
+function post(c: FakeCluster, path: string, body: unknown = {}): FakeCluster {
+  const response = c.http("POST", `/v2/${path}`, body);
+  expect(response.status, response.text).toBeLessThan(300);
+  c.advance(60_000);
+  return c;
+}
+
+const applied = (name: string, more?: object, c = cluster(3)) => post(c, "releases", releaseOf(name, more));
+const get = (c: FakeCluster, path: string) => c.http("GET", `/v2/${path}`).json[path.split("/")[0]!];
+const counts = (c: FakeCluster, name = "shop") => ["db", "web"].map((service) => c.running(`/${name}/${service}`).length);
+
+it("start returns to the replica counts and the volume, after two stops and a failover", () => {
+  const c = applied("shop");
+  const [{ id }] = get(c, "volumes");
+  post(post(c, "projects/shop/stop"), "projects/shop/stop");
+  expect(counts(c)).toEqual([0, 0]);
+  c.restart();
+  expect(get(c, "projects")).toMatchObject([{ id: "/shop", stopped: ["/shop/db", "/shop/web"] }]);
+  expect(counts(post(c, "projects/shop/start"))).toEqual([1, 3]);
+  expect(get(c, "volumes")).toMatchObject([{ id }]);
+  expect(get(c, "projects")).toMatchObject([{ stopped: [] }]);
+});
+
+it("a release records its commit", () => {
+  const revision = { commit: "abc", branch: "main", hasChanges: true };
+  expect(get(applied("shop", { revision }), "projects")).toMatchObject([{ release: { revision } }]);
+});
+
+describe("an expiry", () => {
+  it("removes the volumes, secrets and variables of its own project only, also after a failover", () => {
+    const c = applied("pr-1", { expiresInSeconds: 3_600 }, applied("pr-10"));
+    for (const [owner, name] of [
+      ["pr-1", "OWN"],
+      ["pr-*", "SHARED"],
+    ] as const)
+      post(c, `variables/${owner}`, { set: { [name]: "1" } });
+    c.restart();
+    c.advance(hourMs / 2);
+    expect(counts(c, "pr-1")).toEqual([1, 3]);
+    c.advance(hourMs);
+    expect([counts(c, "pr-1"), counts(c, "pr-10")]).toEqual([
+      [0, 0],
+      [1, 3],
+    ]);
+    expect(get(c, "volumes")).toMatchObject([{ appId: "/pr-10/db" }]);
+    expect(get(c, "secrets")).toMatchObject([{ name: "pr-10/key" }]);
+    expect(get(c, "variables/pr-1")).toMatchObject([{ name: "SHARED" }]);
+  });
+
+  it("keeps a secret that another app uses", () => {
+    const c = post(applied("pr", { expiresInSeconds: 600 }), "apps", sleepApp("/other", 1, uses("pr/key")));
+    c.advance(hourMs);
+    expect([get(c, "projects"), get(c, "secrets")]).toMatchObject([[], [{ name: "pr/key" }]]);
+  });
+
+  it("can be cancelled by a release that changes nothing else", () => {
+    const c = applied("shop", { expiresInSeconds: 0 }, applied("shop", { expiresInSeconds: 600 }));
+    c.advance(hourMs);
+    expect(counts(c)).toEqual([1, 3]);
+  });
+
+  it("needs consent for an existing project, also from a client that asks for no checks", () => {
+    const c = applied("shop");
+    expect(c.http("POST", "/v2/releases?force=true", releaseOf("shop", { expiresInSeconds: 1 })).text).toContain(
+      "already exists",
+    );
+    c.advance(hourMs);
+    expect(counts(c)).toEqual([1, 3]);
+  });
+});
+
+describe("variables", () => {
+  it("of a project come before those of a pattern, and a longer pattern before a shorter one", () => {
+    const c = cluster();
+    c.seal = { keyId: "k1", encrypt: (value) => value, decrypt: (sealed) => decodeBase64(sealed) };
+    post(c, "variables/a/pr-1", { set: { A: "own" } });
+    post(c, "variables/a/pr-*", { set: { A: "long", B: "long" } });
+    post(c, "variables/a/p*", { set: { A: "short", B: "short", C: "short" } });
+    post(c, "variables/a*", { set: { D: "other level" } });
+    expect(get(c, "variables/a/pr-1?values=true")).toMatchObject(["own", "long", "short"].map((value) => ({ value })));
+    expect(c.http("GET", "/v2/variables/a/pr-1").text).not.toContain("short");
+  });
+
+  it.each([{ set: { A: "1", "1B": "2" } }, { set: { A: "1", B: 2 } }, { set: { A: "1" }, unset: ["B"] }])(
+    "%j stores nothing",
+    (body) => {
+      const c = cluster();
+      expect(c.http("POST", "/v2/variables/shop", body).status).toBeOneOf([404, 422]);
+      expect(get(c, "variables/shop")).toEqual([]);
+    },
+  );
+
+  it("that differ from the client's are an objection", () => {
+    const plan = cluster(3).http("POST", "/v2/releases?dryRun=true", releaseOf("shop", { differingVariables: ["A"] }));
+    expect(plan.json.objections).toContainEqual(expect.objectContaining({ code: "variableDiffers" }));
+  });
+});
