@@ -27,7 +27,7 @@ test("charts the used and allocated resources of an app and of an agent", async 
   await using browser = await openBrowser();
   const { page, errors } = browser;
   const charts = page.getByRole("region", { name: "Last 24 hours" });
-  const memory = charts.getByRole("img", { name: /^Memory in the last 24 hours\. Highest usage: [\d.]+ MiB$/ });
+  const memory = charts.getByRole("img", { name: /^Memory in this period\. Highest usage: [\d.]+ MiB$/ });
 
   await page.goto(`${cluster.masterUrl}/#/agents/${(await measuredTask())?.agentId}`);
   await memory.scrollIntoViewIfNeeded();

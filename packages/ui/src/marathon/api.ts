@@ -42,6 +42,12 @@ export const apps = queryOptions({
   refetchInterval: ({ state }) => pollWhileDisconnected() || pollForSilentChanges(state.data ?? []),
 });
 
+export const projects = queryOptions({
+  queryKey: ["projects"],
+  queryFn: ({ signal }) => marathon.projects.list({ signal }),
+  refetchInterval: pollWhileDisconnected,
+});
+
 export const queue = queryOptions({
   queryKey: ["queue"],
   queryFn: async ({ signal }) =>

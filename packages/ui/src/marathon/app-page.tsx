@@ -8,7 +8,7 @@ import { Problem } from "../shared/problem.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
 import { Name } from "../shared/name.tsx";
-import { type QueueItem, isGone, queue, versions } from "./api.ts";
+import { type QueueItem, isGone, projects, queue, versions } from "./api.ts";
 import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
 import { AppEvents } from "./app-events.tsx";
@@ -21,9 +21,10 @@ import { RolloutActions } from "./rollouts/rollout-actions.tsx";
 import { useApp } from "./use-app.ts";
 import { Versions } from "./versions.tsx";
 import { messages } from "./messages.ts";
+import { Loading } from "../shared/loading.tsx";
 
 const AppDialogs = lazy(async () => ({ default: (await import("./app-dialogs.tsx")).AppDialogs }));
-const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
+const LogsTab = lazy(async () => ({ default: (await import("./logs-tab.tsx")).LogsTab }));
 const AppUsage = lazy(async () => ({ default: (await import("./app-usage.tsx")).AppUsage }));
 const EditApp = lazy(async () => ({ default: (await import("./edit-app.tsx")).EditApp }));
 const ScheduledOverview = lazy(async () => ({ default: (await import("./jobs/job-page.tsx")).ScheduledOverview }));
@@ -116,18 +117,25 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   );
 }
 
-/** Breadcrumbs for the app's parent groups. Each links to the list of the apps in that group. */
+/** Breadcrumbs for the app's parent groups. Each links to its project, or to the list of its apps. */
 function Crumbs({ appId }: { appId: string }): ReactNode {
   const groups = appId.split("/").slice(1, -1);
+  const projectId = useQuery(projects).data?.find(({ services }) => services.includes(appId))?.id;
   return (
     <nav className="crumbs" aria-label={messages.groups}>
       <Link to="/">{messages.applications}</Link>
       {groups.map((group, i) => (
         <span key={i}>
           {" / "}
-          <Link to="/" search={{ q: `/${groups.slice(0, i + 1).join("/")}/` }}>
-            {group}
-          </Link>
+          {projectId !== undefined && i === groups.length - 1 ? (
+            <Link to="/projects/$projectId" params={{ projectId }}>
+              {group}
+            </Link>
+          ) : (
+            <Link to="/" search={{ q: `/${groups.slice(0, i + 1).join("/")}/` }}>
+              {group}
+            </Link>
+          )}
         </span>
       ))}
       {" /"}
@@ -150,11 +158,11 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
   return (
     <>
       <Tabs label={app.id} tabs={tabs} value={tab} />
-      <Suspense>
+      <Suspense fallback={<Loading />}>
         {tab === "overview" &&
           (app.schedule ? <ScheduledOverview jobId={jobIdOfApp(app.id)} /> : <Overview app={app} queued={queued} />)}
         {tab === "instances" && <Instances app={app} queued={queued} />}
-        {tab === "logs" && <AppLogs app={app} isWhole />}
+        {tab === "logs" && <LogsTab key={app.id} app={app} />}
         {tab === "metrics" && <AppUsage appId={app.id} />}
         {tab === "configuration" && <EditApp key={app.id} app={app} />}
         {tab === "versions" && <Versions app={app} />}

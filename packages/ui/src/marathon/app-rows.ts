@@ -132,7 +132,7 @@ export function treeRows(rows: readonly AppRow[], closed: ReadonlySet<string>): 
   return found;
 }
 
-function groupRow(id: string, inside: readonly AppRow[]): AppRow {
+export function groupRow(id: string, inside: readonly AppRow[]): AppRow {
   const sum = (part: (row: AppRow) => number): number => inside.reduce((total, row) => total + part(row), 0);
   const tones = ["ok", "bad", "busy", "wait"] as const;
   return {

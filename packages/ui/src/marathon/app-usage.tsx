@@ -1,8 +1,21 @@
+import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { UsageHistoryCharts } from "../shared/usage-history/usage-history.tsx";
+import { type Mark, UsageHistoryCharts } from "../shared/usage-history/usage-history.tsx";
 import { marathon } from "./client.ts";
 
-/** Charts the usage of all instances of an app or pod in the last 24 hours. */
+/** Charts the usage and the traffic of an app or pod, with its releases and crashes. */
 export function AppUsage({ appId }: { appId: string }): ReactNode {
-  return <UsageHistoryCharts id={appId} load={(signal) => marathon.usageHistory(appId, { signal })} />;
+  const { data: marks } = useQuery({
+    queryKey: ["apps", appId, "marks"],
+    queryFn: async ({ signal }) => {
+      const { entries } = await marathon.history({ app: appId, kind: ["change", "failure"], limit: 1_000, signal });
+      return entries.map(({ kind, timestamp }): Mark => ({
+        kind: kind === "change" ? "release" : "crash",
+        atMs: Date.parse(timestamp),
+      }));
+    },
+  });
+  return (
+    <UsageHistoryCharts id={appId} marks={marks} load={(signal, period) => marathon.usageHistory(appId, { signal, period })} />
+  );
 }

@@ -13,6 +13,7 @@ import { AppsLayout, type AppsSearch, FirstApp } from "./apps-layout.tsx";
 import { marathon } from "./client.ts";
 import { messages } from "./messages.ts";
 import { ReleasesLink } from "./releases/releases-link.tsx";
+import { ProjectList } from "./projects/project-list.tsx";
 
 const route = getRouteApi("/");
 /** Marathon reads the usage of every task from the agents, which is too much work to repeat for a larger cluster. */
@@ -45,6 +46,7 @@ export function AppsPage(): ReactNode {
       error={error}
       atMs={dataUpdatedAt}
     >
+      <ProjectList rows={rows} chosen={chosen} />
       <AppTable rows={chosen} isTree={search.view === "tree"} isEmpty={rows.length === 0} />
       {typed.endsWith("/") && found[0]?.id.startsWith(typed) && <ReleasesLink groupId={typed.slice(0, -1)} />}
       {usageNote}
@@ -52,14 +54,14 @@ export function AppsPage(): ReactNode {
   );
 }
 
-function useRows(): readonly AppRow[] {
+export function useRows(): readonly AppRow[] {
   const { data, dataUpdatedAt } = useQuery(apps);
   const queued = useQuery(queue).data;
   return useMemo(() => appRows(data ?? [], queued ?? [], dataUpdatedAt), [data, queued, dataUpdatedAt]);
 }
 
 /** Adds the measured usage to the rows. The note explains why the usage is missing or incomplete. */
-function useMeasured(rows: readonly AppRow[]): { readonly rows: readonly AppRow[]; readonly usageNote: ReactNode } {
+export function useMeasured(rows: readonly AppRow[]): { readonly rows: readonly AppRow[]; readonly usageNote: ReactNode } {
   const instances = useMemo(() => rows.reduce((sum, { running }) => sum + running, 0), [rows]);
   const enabled = instances > 0 && instances <= maxMeasuredInstances;
   const { data, error } = useQuery({

@@ -5,11 +5,13 @@ import { DefinitionEditor } from "./definition-editor.tsx";
 import { appForm } from "./form-fields.ts";
 import { emptyPod, podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
+import { projectMessages } from "./projects/messages.ts";
+import { PasteProject } from "./projects/paste-project.tsx";
 
 const emptyApp = { id: "/", cmd: "", cpus: 0.1, mem: 64, instances: 1 };
 const route = getRouteApi("/create");
 
-/** Creates an app or a pod from a form or from JSON. */
+/** Creates an app or a pod from a form or from JSON, or a project from a Compose file. */
 export function CreatePage(): ReactNode {
   const { tab = "app" } = route.useSearch();
   const isPod = tab === "pod";
@@ -17,6 +19,7 @@ export function CreatePage(): ReactNode {
   const tabs = [
     { key: "app", text: messages.application },
     { key: "pod", text: messages.podTitle },
+    { key: "compose", text: projectMessages.compose },
   ];
   return (
     <>
@@ -24,15 +27,19 @@ export function CreatePage(): ReactNode {
         <Link to="/">{messages.applications}</Link> /
       </nav>
       <Tabs label={messages.create} tabs={tabs} value={tab} />
-      <DefinitionEditor
-        key={tab}
-        heading={isPod ? messages.newPod : messages.newApp}
-        first={isPod ? emptyPod : emptyApp}
-        form={isPod ? podForm : appForm}
-        isNew
-        changeOf={(body) => ({ method: "POST", path, body })}
-        hint={isPod ? messages.createPodHint : messages.createHint}
-      />
+      {tab === "compose" ? (
+        <PasteProject />
+      ) : (
+        <DefinitionEditor
+          key={tab}
+          heading={isPod ? messages.newPod : messages.newApp}
+          first={isPod ? emptyPod : emptyApp}
+          form={isPod ? podForm : appForm}
+          isNew
+          changeOf={(body) => ({ method: "POST", path, body })}
+          hint={isPod ? messages.createPodHint : messages.createHint}
+        />
+      )}
     </>
   );
 }

@@ -1,4 +1,5 @@
 import type { Difference } from "@mesolite/api";
+import { maskKeys } from "./mask-keys.ts";
 
 /** The fields that Marathon itself sets in a definition. */
 const ownFields = new Set(["version", "versionInfo"]);
@@ -41,6 +42,6 @@ export function diffLines(differences: readonly Difference[]): DiffLine[] {
 
 function linesOf(sign: "+" | "-", path: string, value: unknown): DiffLine[] {
   const name = path.slice(1).replaceAll("/", ".");
-  const text = `${name === "" ? "" : `"${name}": `}${JSON.stringify(value, undefined, 2)}`;
+  const text = `${name === "" ? "" : `"${name}": `}${JSON.stringify(maskKeys(value, path), undefined, 2)}`;
   return text.split("\n").map((line) => ({ sign, text: line }));
 }

@@ -1,12 +1,17 @@
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { versionOf } from "./api.ts";
+import { projects, versionOf } from "./api.ts";
 import type { App } from "./app.ts";
 import { replacement } from "./change.ts";
 import { DefinitionEditor } from "./definition-editor.tsx";
 import { type Draft, appForm, at, set } from "./form-fields.ts";
 import { podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
+import { Banner } from "../shared/banner.tsx";
+import { Button } from "../shared/button.tsx";
+import { loadEditorInput } from "./draft.ts";
+import { maskKeys } from "./mask-keys.ts";
+import { projectMessages } from "./projects/messages.ts";
 
 /** Shows and edits the definition of an existing app. */
 export function EditApp({ app }: { app: App }): ReactNode {
@@ -17,7 +22,23 @@ export function EditApp({ app }: { app: App }): ReactNode {
   });
   // The count from when the page was opened, so that an autoscaling decision is not reported as a conflicting change.
   const [instances] = useState(app.instances);
-  if (!data) return null;
+  const [isRevealed, reveal] = useState(() => loadEditorInput(replacement(app, {})) !== undefined);
+  const listed = useQuery(projects);
+  if (!data || listed.isPending) return null;
+  const isOwned = listed.data?.some(({ services }) => services.includes(app.id));
+  const [plain, masked] = [data, maskKeys(data) as Draft].map((one) => JSON.stringify(writable(one), undefined, 2));
+  if (!isRevealed && (isOwned || masked !== plain))
+    return (
+      <>
+        <Banner>
+          <span>{isOwned ? projectMessages.owned : projectMessages.masked}</span>
+          <Button className="writes" isSmall onClick={() => reveal(true)}>
+            {projectMessages.editAnyway}
+          </Button>
+        </Banner>
+        <pre className="card pad mono masked-definition">{masked}</pre>
+      </>
+    );
   return (
     <DefinitionEditor
       first={withCount(writable(data), app.pod ? "/scaling/instances" : "/instances", instances)}

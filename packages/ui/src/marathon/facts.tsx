@@ -63,7 +63,9 @@ function constraintsFact({ constraints = [] }: Definition): [string, string] {
 }
 
 function labelsFact({ labels = {} }: Definition): [string, string] {
-  const lines = Object.entries(labels).map(([name, value]) => (value === "" ? name : `${name}=${value}`));
+  const lines = Object.entries(labels)
+    .filter(([name]) => !name.startsWith("MESOLITE_"))
+    .map(([name, value]) => (value === "" ? name : `${name}=${value}`));
   return [messages.labels, lines.join("\n")];
 }
 

@@ -10,6 +10,7 @@ test("renders the first screen into the page and removes the preload links for i
     expect.stringMatching(/^\/v2\/apps\?.*fields=id,/),
     "/v2/queue",
     expect.stringMatching(/^\/v2\/pods\/::status\?/),
+    "/v2/projects",
   ]);
   const apps = ["/shop/web", "/$&<script>alert(1)</script>"].map((id) => ({ ...app, id }));
   const page = withFirstScreen(html, [JSON.stringify({ apps }), '{"queue":[]}', "[]"], "light");

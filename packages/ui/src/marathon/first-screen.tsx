@@ -1,4 +1,4 @@
-import type { PodStatus } from "@mesolite/api";
+import type { PodStatus, Project, ProjectList } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { FrameLayout } from "../shared/frame-layout.tsx";
 import { markup } from "../shared/markup.ts";
@@ -12,10 +12,12 @@ import type { App } from "./app.ts";
 import { AppsLayout, FirstApp } from "./apps-layout.tsx";
 import { messages } from "./messages.ts";
 import { podAsApp } from "./pods.ts";
+import { ProjectTable } from "./projects/project-table.tsx";
 
 interface Props {
   readonly apps: readonly App[];
   readonly queue: readonly QueueItem[];
+  readonly projects: readonly Project[];
   readonly heightPx: number;
   readonly scheme: Scheme;
 }
@@ -27,15 +29,16 @@ export type FirstResponses = readonly [
   { readonly apps: readonly App[] },
   { readonly queue: readonly QueueItem[] },
   readonly PodStatus[],
+  ProjectList?,
 ];
 
-export function firstMarkup([{ apps }, { queue }, pods]: FirstResponses, heightPx: number, scheme: Scheme): string {
+export function firstMarkup([{ apps }, { queue }, pods, listed]: FirstResponses, heightPx: number, scheme: Scheme): string {
   const all = [...apps, ...pods.map((pod) => podAsApp(pod, []))];
-  return markup(<FirstScreen apps={all} queue={queue} heightPx={heightPx} scheme={scheme} />);
+  return markup(<FirstScreen apps={all} queue={queue} projects={listed?.projects ?? []} heightPx={heightPx} scheme={scheme} />);
 }
 
 /** The app list in its initial state, before any user interaction. */
-function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
+function FirstScreen({ apps, queue, projects, heightPx, scheme }: Props): ReactNode {
   const atMs = Date.now();
   const rows = appRows(apps, queue, atMs);
   return (
@@ -50,6 +53,7 @@ function FirstScreen({ apps, queue, heightPx, scheme }: Props): ReactNode {
       showMore={noop}
     >
       <AppsLayout search={{}} change={noop} typed="" type={noop} found={rows} isAny={rows.length > 0} error={null} atMs={atMs}>
+        <ProjectTable projects={projects} rows={rows} />
         {rows.length === 0 ? (
           <div className="card empty">
             <FirstApp />

@@ -16,7 +16,7 @@ import { StreamBanner } from "../shared/banner.tsx";
 import type { EvacuationSearch } from "../shared/drain-links.ts";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
-import { apps, info, queue } from "./api.ts";
+import { apps, info, projects, queue } from "./api.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";
@@ -50,6 +50,12 @@ const create = createRoute({
   path: "/create",
   validateSearch: (search: Search): { tab?: string } => text(search, "tab"),
   component: lazyRouteComponent(() => import("./create-page.tsx"), "CreatePage"),
+});
+const project = createRoute({
+  getParentRoute: () => root,
+  path: "/projects/$projectId",
+  validateSearch: (search: Search): { tab?: string } => text(search, "tab"),
+  component: lazyRouteComponent(() => import("./projects/project-page.tsx"), "ProjectPage"),
 });
 const releases = createRoute({
   getParentRoute: () => root,
@@ -176,7 +182,7 @@ const access = createRoute({
 const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
-    ...[home, legacyApps, group, releases, create, plan, app, legacyView, instance],
+    ...[home, legacyApps, group, project, releases, create, plan, app, legacyView, instance],
     ...[deploymentsRoute, events, ...jobRoutes, secrets, images, artifacts, volumes, evacuation],
     ...[cluster, teams, settings, notifications, access],
   ]),
@@ -189,7 +195,7 @@ const router = createRouter({
 /** Mounts the Marathon UI and shows the page that the URL selects. */
 export function start(container: HTMLElement): Promise<void> {
   return mountPage(container, <RouterProvider router={router} />, {
-    queries: [apps, queue, deployments, info] as never,
+    queries: [apps, queue, projects, deployments, info] as never,
     labels: machines as never,
     load: () => router.load(),
   });

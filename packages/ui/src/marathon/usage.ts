@@ -19,6 +19,7 @@ export interface Statistics {
     readonly cpus_user_time_secs?: number;
     readonly cpus_system_time_secs?: number;
     readonly mem_rss_bytes?: number;
+    readonly mem_anon_bytes?: number;
   };
 }
 
@@ -59,7 +60,7 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
  * kept.
  */
 export function usageOf(before: Statistics | undefined, now: Statistics, last: Usage | undefined): Usage {
-  const memMiB = (now.statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
+  const memMiB = (now.statistics?.mem_anon_bytes ?? now.statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
   const seconds = (now.statistics?.timestamp ?? 0) - (before?.statistics?.timestamp ?? 0);
   if (!before || seconds <= 0) return { cpus: last?.cpus, memMiB };
   return { cpus: Math.max(0, cpuSeconds(now) - cpuSeconds(before)) / seconds, memMiB };

@@ -7,6 +7,7 @@ export interface ContainerUsage {
     readonly cpus_user_time_secs?: number;
     readonly cpus_system_time_secs?: number;
     readonly mem_rss_bytes?: number;
+    readonly mem_anon_bytes?: number;
   };
 }
 
@@ -29,7 +30,7 @@ export function sampleOf(before: readonly ContainerUsage[], now: readonly Contai
   for (const usage of now) {
     const { statistics } = usage;
     const last = known.get(keyOf(usage));
-    mem += (statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
+    mem += (statistics?.mem_anon_bytes ?? statistics?.mem_rss_bytes ?? 0) / 2 ** 20;
     const seconds = (statistics?.timestamp ?? 0) - (last?.timestamp ?? 0);
     if (last && statistics && seconds > 0) cpus += Math.max(0, cpuSeconds(statistics) - cpuSeconds(last)) / seconds;
   }

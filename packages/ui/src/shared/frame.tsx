@@ -5,6 +5,7 @@ import { useKeys } from "./keys.ts";
 import { type RailEntry, pageAt, railEntries } from "./rail.ts";
 import { useScheme } from "./use-scheme.ts";
 import { messages } from "./messages.ts";
+import { PageLoading } from "./loading.tsx";
 
 type FrameProps = Omit<RailProps, "page" | "scheme"> & { readonly children: ReactNode };
 
@@ -24,6 +25,7 @@ export function Frame({ children, ...props }: FrameProps): ReactNode {
       <FrameLayout {...rail} isMoreShown={panel === "more"} showMore={() => setPanel("more")}>
         {children}
       </FrameLayout>
+      <PageLoading />
       <Suspense>
         {panel === "more" && (
           <SidePanel title="Mesolite" isOpen close={close}>

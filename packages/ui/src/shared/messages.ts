@@ -5,6 +5,7 @@ export const messages = catalogue({
   en: {
     // Navigation rail
     main: "Main",
+    loadingPage: "Loading",
     services: "Services",
     cluster: "Cluster",
     machines: "Machines",
@@ -74,6 +75,7 @@ export const messages = catalogue({
   },
   zh: {
     main: "主导航",
+    loadingPage: "正在加载",
     services: "服务",
     cluster: "集群",
     machines: "机器",

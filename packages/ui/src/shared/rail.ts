@@ -43,7 +43,10 @@ const [isWide, needsClusterApi] = [true, true];
 
 /** Add new pages here. */
 export const railGroups: readonly RailGroup[] = [
-  { half: "services", entries: [ofMarathon("applications", "/", { keys: "g a", covers: ["/apps", "/create", "/plan"] })] },
+  {
+    half: "services",
+    entries: [ofMarathon("applications", "/", { keys: "g a", covers: ["/apps", "/projects", "/releases", "/create", "/plan"] })],
+  },
   { half: "services", isWide, entries: [ofMarathon("jobs", "/jobs", { keys: "g j" })] },
   { half: "services", isWide, entries: [ofMarathon("secrets", "/secrets", { keys: "g s" })] },
   {

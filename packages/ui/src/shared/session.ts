@@ -37,9 +37,16 @@ export async function ensureLogin(container: HTMLElement): Promise<void> {
     return new Promise(() => {}); // A login reloads the page.
   }
   globalThis.fetch = async (url, options) => {
-    const response = await send(url, options);
-    // A single daemon may not have learned of a new session yet.
-    if (response.status === 401 && !(await isAccepted())) location.reload();
+    let response = await send(url, options);
+    // A single daemon may not have learned of a new session yet. It has done nothing, so the request can be repeated.
+    for (let waitMs = 250; response.status === 401 && waitMs <= 2_000; waitMs *= 2) {
+      if (!(await isAccepted())) {
+        location.reload();
+        break;
+      }
+      await new Promise((resolve) => setTimeout(resolve, waitMs));
+      response = await send(url, options);
+    }
     return response;
   };
 }

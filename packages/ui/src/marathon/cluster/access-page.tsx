@@ -14,7 +14,7 @@ import { Choice, RemoveButton, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
 import { cluster, listPollMs, tokenList } from "./queries.ts";
 import { Expiry, Section } from "./section.tsx";
-import { TextField } from "./text-field.tsx";
+import { TextField, wordsOf } from "./text-field.tsx";
 import { Users } from "./users.tsx";
 
 const texts = catalogue({
@@ -24,6 +24,8 @@ const texts = catalogue({
     create: "Create token",
     name: "Name",
     team: "Team",
+    projects: "Limit to projects",
+    projectsHint: "All, or for example shop-pr-*",
     lastUsed: "Last used",
     never: "never",
     useIt: "Use it as MESOLITE_TOKEN",
@@ -54,6 +56,8 @@ const texts = catalogue({
     create: "创建令牌",
     name: "名称",
     team: "团队",
+    projects: "限定项目",
+    projectsHint: "全部，或例如 shop-pr-*",
     lastUsed: "上次使用",
     never: "从未",
     useIt: "将其用作 MESOLITE_TOKEN",
@@ -172,7 +176,7 @@ function lastColumns<Row extends Session | NamedToken>(
 
 const tokenColumns: CellColumn<NamedToken>[] = [
   { key: "name", title: texts.name, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
-  { key: "team", title: texts.team, value: ({ team }) => team },
+  { key: "team", title: texts.team, value: ({ team, projects }) => (projects ? `${team}/${projects.join(", ")}` : team) },
   { key: "creator", title: messages.createdBy, isOptional: true, value: ({ createdBy }) => createdBy },
   {
     key: "used",
@@ -209,9 +213,11 @@ const lifetimes = Object.fromEntries([7, 30, 90, 365].map((days) => [String(days
 function CreateToken({ ownTeam, close }: { ownTeam: string; close: () => void }): ReactNode {
   const [name, setName] = useState("");
   const [team, setTeam] = useState(ownTeam);
+  const [limit, setLimit] = useState("");
+  const projects = limit.trim() === "" ? undefined : wordsOf(limit);
   const [days, setDays] = useState("90");
   const [token, setToken] = useState<string>();
-  const body = { name: name.trim(), team: team.trim(), lifetimeSeconds: Number(days) * 86_400 };
+  const body = { name: name.trim(), team: team.trim(), projects, lifetimeSeconds: Number(days) * 86_400 };
   const { isPending, error, ...create } = useAction(async () => setToken((await cluster.call("POST /tokens", { body })).token));
   if (token !== undefined) return <ShownOnce title={texts.create} label={texts.useIt} value={token} close={close} />;
   return (
@@ -226,6 +232,7 @@ function CreateToken({ ownTeam, close }: { ownTeam: string; close: () => void })
       <div className="form">
         <TextField label={texts.name} value={name} change={setName} />
         <TextField label={texts.team} value={team} change={setTeam} />
+        <TextField label={texts.projects} value={limit} change={setLimit} placeholder={texts.projectsHint} />
         <Choice label={messages.validFor} options={lifetimes} value={days} change={setDays} />
       </div>
     </PlanDialog>

@@ -24,6 +24,7 @@ const texts = catalogue({
     format: "Format",
     formats: { json: "Signed JSON webhook", slack: "Slack", mail: "E-mail", heartbeat: "Heartbeat" },
     url: "URL",
+    releases: "Also report successful releases",
     team: "Team",
     wholeCluster: "Whole cluster",
     target: "Target",
@@ -45,6 +46,7 @@ const texts = catalogue({
     format: "格式",
     formats: { json: "带签名的 JSON Webhook", slack: "Slack", mail: "电子邮件", heartbeat: "心跳" },
     url: "URL",
+    releases: "同时通知成功的发布",
     team: "团队",
     wholeCluster: "整个集群",
     target: "目标",
@@ -131,9 +133,12 @@ function AddChannel({ close }: { close: () => void }): ReactNode {
   const [format, setFormat] = useState<Channel["format"]>("json");
   const [url, setUrl] = useState("");
   const [team, setTeam] = useState(useQuery(whoami).data?.teams?.[0] ?? "");
+  const [releases, setReleases] = useState(false);
   const [secret, setSecret] = useState<string>();
   const add = useAction(async () => {
-    const added = await cluster.call("POST /channels", { body: { url: url.trim(), format, team: team.trim() || undefined } });
+    const added = await cluster.call("POST /channels", {
+      body: { url: url.trim(), format, releases: releases || undefined, team: team.trim() || undefined },
+    });
     if (added.secret === undefined) close();
     else setSecret(added.secret);
   });
@@ -152,6 +157,12 @@ function AddChannel({ close }: { close: () => void }): ReactNode {
         <Choice label={texts.format} options={texts.formats} value={format} change={setFormat} />
         <TextField label={texts.url} value={url} change={setUrl} placeholder={example} />
         <TextField label={texts.team} value={team} change={setTeam} placeholder={texts.wholeCluster} />
+        <div className="field flag">
+          <label>
+            <input type="checkbox" checked={releases} onChange={({ currentTarget }) => setReleases(currentTarget.checked)} />
+            {texts.releases}
+          </label>
+        </div>
       </div>
     </PlanDialog>
   );

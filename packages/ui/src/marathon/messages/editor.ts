@@ -90,7 +90,7 @@ export const editorMessages = catalogue({
     foreignFile: (format) =>
       ({
         compose:
-          "这是 Compose 文件，只能通过命令行读取。运行“mesolite apply compose.yaml”即可部署，或运行“mesolite convert compose.yaml”输出等效的定义。",
+          "这是 Compose 文件，只能通过命令行或“创建 › Compose 项目”读取。运行“mesolite apply compose.yaml”即可部署，或运行“mesolite convert compose.yaml”输出等效的定义。",
         kubernetes: `这是 Kubernetes 清单，${zhRewrite}Deployment、StatefulSet 和 DaemonSet 对应应用，Job 和 CronJob 对应作业。${zhReferences}`,
         nomad: `这是 Nomad 作业，${zhRewrite}service 和 system 作业对应应用，包含多个任务的 group 对应容器组，batch 作业对应作业。${zhReferences}`,
       })[format],

@@ -15,6 +15,7 @@ import { ChangeDialog } from "../change-dialog.tsx";
 import { messages } from "../messages.ts";
 import { releaseMessages as texts } from "./messages.ts";
 import { releasesOf } from "./releases-link.tsx";
+import { revisionText } from "../projects/project-table.tsx";
 
 const route = getRouteApi("/releases/$groupId");
 const pollMs = 2000;
@@ -28,9 +29,6 @@ const tones: Readonly<Record<Release["outcome"], Tone>> = {
 /** Lists the releases of a group, and rolls the group back to one of them. */
 export function ReleasesPage(): ReactNode {
   const { groupId } = route.useParams();
-  const { data, error, dataUpdatedAt } = useQuery({ ...releasesOf(groupId), refetchInterval: pollMs });
-  const [chosen, choose] = useState<number>();
-  const target = data?.rollbackTarget;
   return (
     <>
       <div className="bar">
@@ -39,12 +37,33 @@ export function ReleasesPage(): ReactNode {
         <Link className="btn" to="/" search={{ q: `${groupId}/` }}>
           {messages.applications}
         </Link>
-        {target !== undefined && (
-          <Button className="writes" look="main" onClick={() => choose(target)}>
-            {texts.rollBackTo(target)}
-          </Button>
-        )}
+        <RollbackButton groupId={groupId} />
       </div>
+      <ReleaseList groupId={groupId} />
+    </>
+  );
+}
+
+export function RollbackButton({ groupId }: { groupId: string }): ReactNode {
+  const target = useQuery(releasesOf(groupId)).data?.rollbackTarget;
+  const [chosen, choose] = useState<number>();
+  return (
+    <>
+      {target !== undefined && (
+        <Button className="writes" onClick={() => choose(target)}>
+          {texts.rollBackTo(target)}
+        </Button>
+      )}
+      {chosen !== undefined && <RollbackDialog groupId={groupId} to={chosen} close={() => choose(undefined)} />}
+    </>
+  );
+}
+
+export function ReleaseList({ groupId }: { groupId: string }): ReactNode {
+  const { data, error, dataUpdatedAt } = useQuery({ ...releasesOf(groupId), refetchInterval: pollMs });
+  const [chosen, choose] = useState<number>();
+  return (
+    <div className="releases">
       <Problem error={error} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
@@ -60,7 +79,7 @@ export function ReleasesPage(): ReactNode {
         </MaybeStale>
       )}
       {chosen !== undefined && <RollbackDialog groupId={groupId} to={chosen} close={() => choose(undefined)} />}
-    </>
+    </div>
   );
 }
 
@@ -80,6 +99,7 @@ function columns(groupId: string, newest: Release | undefined, choose: (number: 
       value: (release) => changesText(groupId, release),
       cell: (release) => (
         <>
+          {release.revision && <div className="mono">{revisionText(release)}</div>}
           {changesText(groupId, release)}
           {release.reason !== undefined && (
             <div className={release.outcome === "failed" ? "bad" : "muted"}>{withMachineNames(release.reason)}</div>
@@ -99,7 +119,6 @@ function columns(groupId: string, newest: Release | undefined, choose: (number: 
       key: "time",
       title: texts.time,
       width: "130px",
-      isOptional: true,
       value: ({ version }) => version,
       cell: ({ version }) => <Ago atMs={Date.parse(version)} />,
     },

@@ -56,7 +56,7 @@ export function SettingDialog({ row, isReset, close, showNotes }: Props): ReactN
               <label htmlFor={id}>{messages.settingValue}</label>
               <input
                 id={id}
-                className="mono"
+                className={row.isHidden || /secret|password|passphrase|token|key$/i.test(key) ? "mono concealed" : "mono"}
                 value={value}
                 required
                 spellCheck={false}

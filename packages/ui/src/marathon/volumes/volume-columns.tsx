@@ -1,7 +1,8 @@
 import type { Volume } from "@mesolite/api";
 import { Ago } from "../../shared/ago.tsx";
 import { Button } from "../../shared/button.tsx";
-import { mib } from "../../shared/format.ts";
+import { bytes, mib } from "../../shared/format.ts";
+import { Name } from "../../shared/name.tsx";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { messages } from "../messages.ts";
@@ -40,10 +41,12 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
           <div key={appId}>
             {appIds.has(appId) ? (
               <PlainLink to="/apps/$appId" params={{ appId }}>
-                <b>{appId}</b>
+                <b>
+                  <Name text={appId} />
+                </b>
               </PlainLink>
             ) : (
-              appId
+              <Name text={appId} />
             )}
           </div>
         )),
@@ -63,9 +66,10 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
     {
       key: "path",
       title: volumeMessages.path,
-      width: "10%",
+      width: "14%",
       isOptional: true,
       value: ({ name, containerPath }) => name ?? containerPath,
+      cell: ({ name, containerPath }) => <Name text={name ?? containerPath} />,
     },
     {
       key: "agent",
@@ -91,7 +95,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       isOptional: true,
       numeric: true,
       value: ({ usedMiB = 0 }) => usedMiB,
-      cell: ({ usedMiB }) => (usedMiB === undefined ? "–" : mib(usedMiB)),
+      cell: ({ usedMiB }) => (usedMiB === undefined ? "–" : bytes(Math.round(usedMiB * 1024) * 1024)),
     },
     {
       key: "backup",

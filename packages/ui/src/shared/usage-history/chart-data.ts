@@ -1,19 +1,26 @@
-import type { UsageHistory } from "@mesolite/api";
+import { type UsageHistory, type UsagePeriod, usagePeriods } from "@mesolite/api";
 
-export type ChartResource = "cpus" | "memMiB";
+export type ChartResource = "cpus" | "memMiB" | "requests" | "latency";
 
-/** The columns of a chart: times in seconds, used amounts and allocated amounts. */
+/** The columns of a chart: times in seconds, the main values, and the allocated amounts or the errors. */
 export type ChartData = [number[], (number | null)[], (number | null)[]];
 
-const dayMs = 24 * 3_600_000;
-
-/** Returns a value for every step of the last 24 hours. A step without samples is null, so that the lines have a gap there. */
-export function chartData({ points, stepMs, untilMs }: UsageHistory, resource: ChartResource): ChartData {
-  const byTime = new Map(points.map((point) => [point.atMs, point]));
-  const count = Math.floor(dayMs / stepMs) + 1;
+/** Returns a value for every step of the period. A step without samples is null, so that the lines have a gap there. */
+export function chartData(
+  { points, traffic = [], stepMs, untilMs }: UsageHistory,
+  resource: ChartResource,
+  period: UsagePeriod = "day",
+): ChartData {
+  const [usage, counts] = [new Map(points.map((one) => [one.atMs, one])), new Map(traffic.map((one) => [one.atMs, one]))];
+  const count = Math.floor(usagePeriods[period].lengthMs / stepMs) + 1;
   const times = Array.from({ length: count }, (_, index) => untilMs - (untilMs % stepMs) - (count - 1 - index) * stepMs);
-  const column = (kind: "used" | "allocated"): (number | null)[] => times.map((at) => byTime.get(at)?.[kind][resource] ?? null);
-  return [times.map((atMs) => atMs / 1000), column("used"), column("allocated")];
+  const pairs = times.map((atMs): readonly (number | undefined)[] => {
+    const [point, counted] = [usage.get(atMs), counts.get(atMs)];
+    if (resource === "latency") return counted?.timed ? [(1000 * counted.seconds) / counted.timed] : [];
+    if (resource === "requests") return counted ? [counted.requests, counted.errors] : point ? [0, 0] : [];
+    return [point?.used[resource], point?.allocated[resource]];
+  });
+  return [times.map((atMs) => atMs / 1000), pairs.map((pair) => pair[0] ?? null), pairs.map((pair) => pair[1] ?? null)];
 }
 
 /** Returns the indexes of the values that have no neighbour. A line does not show them, so they are drawn as dots. */

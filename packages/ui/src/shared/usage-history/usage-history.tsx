@@ -1,9 +1,10 @@
 import "uplot/dist/uPlot.min.css";
 import "./usage-history.css";
-import type { UsageHistory } from "@mesolite/api";
+import type { UsageHistory, UsagePeriod } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import uPlot from "uplot";
+import { Chips } from "../chips.tsx";
 import { mib, trim } from "../format.ts";
 import { errorText } from "../http.ts";
 import { locale } from "../language.ts";
@@ -17,23 +18,32 @@ const pollMs = 60_000;
 const emptyPollMs = 5_000;
 const heightPx = 190;
 
-interface HistoryProps {
-  /** The ID of the app or agent. */
-  readonly id: string;
-  readonly load: (signal: AbortSignal) => Promise<UsageHistory>;
+const periods = (["day", "month"] as const).map((value) => ({ value, text: messages[value] }));
+
+export interface Mark {
+  readonly kind: "release" | "crash";
+  readonly atMs: number;
 }
 
-/** Charts the used and the allocated CPUs and memory of an app or agent in the last 24 hours. */
-export function UsageHistoryCharts({ id, load }: HistoryProps): ReactNode {
+interface HistoryProps {
+  readonly marks?: readonly Mark[] | undefined;
+  /** The ID of the app or agent. */
+  readonly id: string;
+  readonly load: (signal: AbortSignal, period: UsagePeriod) => Promise<UsageHistory>;
+}
+
+/** Charts the used and the allocated CPUs and memory of an app or agent, and an app's traffic. */
+export function UsageHistoryCharts({ id, load, marks }: HistoryProps): ReactNode {
+  const [period, setPeriod] = useState<UsagePeriod>("day");
   const { data, error } = useQuery({
-    queryKey: ["usage-history", id],
-    queryFn: ({ signal }) => load(signal),
+    queryKey: ["usage-history", id, period],
+    queryFn: ({ signal }) => load(signal, period),
     refetchInterval: ({ state }) => (state.data?.points.length === 0 && state.dataUpdateCount < 4 ? emptyPollMs : pollMs),
   });
   const missing = data?.unavailable?.length ?? 0;
   return (
-    <section className="section" aria-label={messages.title}>
-      <h2>{messages.title}</h2>
+    <section className="section" aria-label={messages[period]}>
+      <Chips label={messages.period} chips={periods} value={period} choose={setPeriod} />
       {error && (
         <p className="hint">
           {messages.notLoaded}: {errorText(error)}
@@ -41,12 +51,19 @@ export function UsageHistoryCharts({ id, load }: HistoryProps): ReactNode {
       )}
       {missing > 0 && <p className="hint">{messages.unavailable(missing)}</p>}
       {data?.points.length === 0 && <p className="hint">{messages.empty}</p>}
-      {data && data.points.length > 0 && (
+      {data && (data.points.length > 0 || data.traffic) && (
         <>
           <div className="history-charts">
-            <Chart resource="cpus" history={data} />
-            <Chart resource="memMiB" history={data} />
+            {(["cpus", "memMiB", ...(data.traffic ? (["requests", "latency"] as const) : [])] as const).map((resource) => (
+              <Chart key={resource} resource={resource} history={data} period={period} marks={marks} />
+            ))}
           </div>
+          {marks && (
+            <p className="history-head">
+              <span className="history-key is-mark">{messages.release}</span>
+              <span className="history-key is-mark is-bad">{messages.crash}</span>
+            </p>
+          )}
           <p className="muted">{messages.about}</p>
         </>
       )}
@@ -54,40 +71,54 @@ export function UsageHistoryCharts({ id, load }: HistoryProps): ReactNode {
   );
 }
 
-function Chart({ resource, history }: { resource: ChartResource; history: UsageHistory }): ReactNode {
+interface ChartKind extends Pick<HistoryProps, "marks"> {
+  readonly resource: ChartResource;
+  readonly period: UsagePeriod;
+}
+
+function Chart({ resource, history, period, marks }: ChartKind & { history: UsageHistory }): ReactNode {
   const container = useRef<HTMLDivElement>(null);
   const scheme = useScheme();
-  const data = useMemo(() => chartData(history, resource), [history, resource]);
+  const data = useMemo(() => chartData(history, resource, period), [history, resource, period]);
   const [hovered, setHovered] = useState<number>();
   useEffect(() => {
     const element = container.current;
     if (!element) return undefined;
-    const plot = new uPlot(optionsFor(resource, element.clientWidth, setHovered), data, element);
+    const plot = new uPlot(optionsFor({ resource, period, marks }, element.clientWidth, setHovered), data, element);
     const observer = new ResizeObserver(() => plot.setSize({ width: element.clientWidth, height: heightPx }));
     observer.observe(element);
     return () => {
       observer.disconnect();
       plot.destroy();
     };
-  }, [resource, data, scheme]);
+  }, [resource, period, marks, data, scheme]);
   const [times, used, allocated] = data;
-  const index = hovered ?? allocated.findLastIndex((value) => value !== null);
+  const index = hovered ?? (resource === "latency" ? used : allocated).findLastIndex((value) => value !== null);
   const time = times[index];
+  const isTraffic = resource === "requests" || resource === "latency";
+  const spanText = (seconds: number): string => {
+    const [from, to] = [
+      (period === "month" ? `${dayText(seconds)} ` : "") + timeText(seconds),
+      timeText(seconds + history.stepMs / 1000),
+    ];
+    return resource === "requests" ? `${from}–${to}` : messages.average(from, to);
+  };
   const text = (value: number | null | undefined): string =>
     typeof value === "number" ? amountText(resource, value) : messages.notMeasured;
   return (
     <div className="card pad">
       <div className="history-head">
         <span className="history-title">
-          <b>{messages[resource]}</b>{" "}
-          {time !== undefined && messages.average(timeText(time), timeText(time + history.stepMs / 1000))}
+          <b>{messages[resource]}</b> {time !== undefined && spanText(time)}
         </span>
         <span className="history-key">
-          {messages.used} <b>{text(used[index])}</b>
+          {messages[isTraffic ? resource : "used"]} <b>{text(used[index])}</b>
         </span>
-        <span className="history-key is-allocated">
-          {messages.allocated} <b>{text(allocated[index])}</b>
-        </span>
+        {resource !== "latency" && (
+          <span className={isTraffic ? "history-key is-allocated is-bad" : "history-key is-allocated"}>
+            {isTraffic ? messages.errors : messages.allocated} <b>{text(allocated[index])}</b>
+          </span>
+        )}
       </div>
       <div ref={container} role="img" aria-label={messages.summary(messages[resource], text(peakOf(data)))} />
     </div>
@@ -100,7 +131,11 @@ function peakOf([, used]: ChartData): number | undefined {
 }
 
 function amountText(resource: ChartResource, amount: number): string {
-  return resource === "cpus" ? trim(amount) : mib(amount);
+  return resource === "memMiB" ? mib(amount) : trim(amount) + (resource === "latency" ? " ms" : "");
+}
+
+function dayText(seconds: number): string {
+  return new Date(seconds * 1000).toLocaleDateString(locale, { month: "short", day: "numeric" });
 }
 
 function timeText(seconds: number): string {
@@ -108,11 +143,19 @@ function timeText(seconds: number): string {
 }
 
 /** Multiples of 0.01, because the labels have two decimals. */
-const cpuIncrements = [0.01, 0.1, 1, 10, 100, 1_000, 10_000].flatMap((unit) => [unit, 2 * unit, 5 * unit]);
+const decimalIncrements = Array.from({ length: 12 }, (_, index) => 10 ** index / 100).flatMap((unit) => [
+  unit,
+  2 * unit,
+  5 * unit,
+]);
 /** Powers of two, so that the memory axis has round numbers of MiB and GiB. */
 const memoryIncrements = Array.from({ length: 36 }, (_, index) => 2 ** (index - 2));
 
-function optionsFor(resource: ChartResource, width: number, onHover: (index: number | undefined) => void): uPlot.Options {
+function optionsFor(
+  { resource, period, marks = [] }: ChartKind,
+  width: number,
+  onHover: (index: number | undefined) => void,
+): uPlot.Options {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(`--${name}`);
   const axis = {
@@ -126,23 +169,39 @@ function optionsFor(resource: ChartResource, width: number, onHover: (index: num
     width: 1.5,
     points: { show: false, size: 6, fill: colour(name), filter: (plot, series) => isolatedIndexes(plot.data[series] ?? []) },
   });
+  // A release is a line over the whole height, and a crash a short one at the top.
+  const drawMarks = (plot: uPlot): void => {
+    const { ctx, bbox } = plot;
+    ctx.save();
+    for (const { kind, atMs } of marks) {
+      const x = Math.min(plot.valToPos(atMs / 1000, "x", true), bbox.left + bbox.width);
+      const [wide, high] = kind === "crash" ? [3, bbox.height / 8] : [1, bbox.height];
+      ctx.fillStyle = colour(kind === "crash" ? "bad" : "muted");
+      if (x >= bbox.left) ctx.fillRect(x, bbox.top, wide * devicePixelRatio, high);
+    }
+    ctx.restore();
+  };
   return {
     width,
     height: heightPx,
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
-    hooks: { setCursor: [({ cursor }) => onHover(cursor.idx ?? undefined)] },
+    hooks: { draw: [drawMarks], setCursor: [({ cursor }) => onHover(cursor.idx ?? undefined)] },
     scales: { y: { range: (_, __, max) => [0, Math.max(max * 1.15, resource === "cpus" ? 0.05 : 1)] } },
     axes: [
-      { ...axis, space: 56, size: 26, values: (_, times) => times.map(timeText) },
+      { ...axis, space: 56, size: 26, values: (_, times) => times.map(period === "day" ? timeText : dayText) },
       {
         ...axis,
         space: 34,
         size: resource === "cpus" ? 44 : 62,
         values: (_, amounts) => amounts.map((amount) => amountText(resource, amount)),
-        incrs: resource === "cpus" ? cpuIncrements : memoryIncrements,
+        incrs: resource === "memMiB" ? memoryIncrements : decimalIncrements,
       },
     ],
-    series: [{}, { ...line("accent"), fill: `${colour("accent")}22` }, { ...line("idle"), dash: [5, 4] }],
+    series: [
+      {},
+      { ...line("accent"), fill: `${colour("accent")}22` },
+      { ...line(resource === "requests" ? "bad" : "idle"), dash: [5, 4] },
+    ],
   };
 }
