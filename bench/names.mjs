@@ -3,6 +3,7 @@ export const names = [
   "allocation",
   "processes",
   "batch",
+  "logs",
   "neighbours",
   "footprint",
   "idle",

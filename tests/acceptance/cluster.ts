@@ -42,7 +42,7 @@ export const welcome = { masterToken: "", agentToken: "", login: "", password: "
 /** The laptop's router and the neighbour, which are outside the range that the firewalls open to machines. */
 export const userRange = `${testNetwork}.100/31`;
 
-const passwords = new Map<string, string>();
+export const passwords = new Map<string, string>();
 let isBehindNat = false;
 let machines: TestMachines<Name> | undefined;
 let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;

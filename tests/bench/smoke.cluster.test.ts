@@ -10,6 +10,7 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   compose: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "redis", "micromamba"],
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
   "large-cluster": ["zookeeper", "cgroupV1", "netns"],
+  logs: ["root", "cgroupV1", "netns"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroups"],
   network: ["docker", "zookeeper", "cgroupV1", "netns", "wireguard", "iperf3"],

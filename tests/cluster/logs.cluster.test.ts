@@ -94,7 +94,7 @@ test("interleaves instances in time order, and selects lines with --since", asyn
   const since = await runProgram("mesolite", ["logs", "/turns", "--since", lines[3]?.[1] ?? ""], { env });
   expect(since.output.replaceAll(/^\S+ \| /gm, "")).toBe("line 4\nline 5\nline 6\n");
   await eventually("-f has printed all lines", () => following.output().match(/\| line \d$/gm)?.length === 6);
-  expect((await runProgram("mesolite", ["logs", "/turns", "--since", "now"], { env })).output).toMatch(/printed nothing since/);
+  expect((await runProgram("mesolite", ["logs", "/turns", "--since", "now"], { env })).output).toMatch(/found no line/);
   expect(await runProgram("mesolite", ["logs", "/turns", "--since", "soon"], { env })).toMatchObject({
     output: expect.stringContaining("Expected a duration such as 10m") as string,
   });

@@ -177,6 +177,10 @@ test("every route of the server returns documented responses", async () => {
   await send(200, "GET", `/agents/${task.slaveId}/monitor/statistics`);
   await send(200, "GET", "/v2/usage?tasks=true");
   await send(200, "GET", "/v2/usage/history?appId=/a");
+  await send(200, "GET", "/v2/logs?app=/a");
+  await send(400, "GET", "/v2/logs?app=/a&grep=(");
+  const pasted = { name: "new", text: "services: { web: { image: a, env_file: /etc/os-release } }" };
+  expect(await send(200, "POST", "/v2/projects::convert", JSON.stringify(pasted))).toContain("has no local files");
   await send(200, "GET", "/metrics/targets");
   await send(200, "GET", "/v2/notices");
 

@@ -69,6 +69,31 @@ export async function forgetEnvFile(trial: Trial): Promise<void> {
   await trial.expectUnchanged();
 }
 
+export async function applyWithStoredVariables(trial: Trial): Promise<void> {
+  await trial.checkOut(trial.project);
+  const { output } = await trial.run(`${apply} > /dev/null && mesolite env import`);
+  await trial.expectRunning();
+  await trial.checkOut(trial.project, ({ ".env": _omitted, ...files }) => files);
+  await trial.run(apply);
+  await trial.run(`mesolite env unset ${/^Stored (.*) for /m.exec(output)?.[1]?.replaceAll(",", "")}`);
+  await trial.expectUnchanged();
+}
+
+export async function expireByMistake(trial: Trial): Promise<void> {
+  await trial.checkOut(trial.project);
+  await trial.run(`${apply} --expires 1s`, ["refused"]);
+  await trial.expectUnchanged();
+}
+
+export async function stopAndStart(trial: Trial, random: Random): Promise<void> {
+  const { project } = trial;
+  await trial.run(`mesolite stop ${trial.group} ${timeout}`);
+  await trial.expectRunning({ ...project, services: [] });
+  if (random.coin()) await injectFault(trial, random);
+  await trial.run(`mesolite start ${trial.group} ${timeout}`);
+  await trial.expectRunning(project);
+}
+
 /** One deployer rotates the secret, and the other still has the previous file. */
 export async function applyOutdatedSecret(trial: Trial, random: Random): Promise<void> {
   const { secret } = trial.project;

@@ -4,6 +4,7 @@ import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { project, WholeReleases } from "./invariants/whole-releases.ts";
 import { openSimSeal } from "./nodes/secrets.ts";
 import { Violation } from "./violation.ts";
+import { changePreview, checkPreviewExpired } from "./workloads/preview-operator.ts";
 import { World } from "./world.ts";
 
 const faultPhaseMs = 10 * 60_000;
@@ -29,6 +30,7 @@ export function runReleases(seed: number): number {
     const state = world.leadingMarathon?.marathon?.state;
     if (!state) return;
     whole.check(state);
+    if (!isRepair) changePreview(clients.operators.marathon, draw, state);
     const { marathon } = clients.operators;
     if (draw.chance(0.35))
       return marathon.write("rollBack", "*", { method: "POST", path: `/v2/releases${project.id}/rollback` }, (status) => {
@@ -89,6 +91,7 @@ function checkSettled({ leadingMarathon, agents }: World, whole: WholeReleases):
   const state = leadingMarathon?.marathon?.state;
   if (!state) throw new Violation("releases", "no Marathon leads at quiescence");
   whole.check(state);
+  checkPreviewExpired(state);
   const releases = state.releases.of(project.id);
   const open = releases.find(({ outcome }) => outcome === "deploying");
   if (open) throw new Violation("releases", `release ${open.number} has no outcome at quiescence`);
