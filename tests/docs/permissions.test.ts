@@ -91,7 +91,7 @@ beforeAll(async () => {
   const names = ["--framework_name", `${secret}-framework`, "--mesos_role", `${secret}-role`];
   const marathon = await start.marathon(join(dir, "marathon"), master, ...login, ...names);
   daemons.push(marathon);
-  const app = { id: `/${secret}-app`, cmd: "sleep 1000", cpus: 0.01, mem: 16 };
+  const app = { id: `/${secret}-app`, cmd: "echo started; sleep 1000", cpus: 0.01, mem: 16 };
   await fetch(`${marathon.url}/v2/apps`, { method: "POST", body: JSON.stringify(app), headers: json });
   await send("master", "ann", "UPDATE_QUOTA", { quota_configs: [{ role: `${secret}-role`, limits: { cpus: { value: 2 } } }] });
   await send("master", "ann", "UPDATE_WEIGHTS", { weight_infos: [{ role: `${secret}-role`, weight: 2 }] });
@@ -290,6 +290,7 @@ const requests: Readonly<Record<string, (ids: Ids) => readonly [query: string, b
   "/files/download": () => ["?path=/master/log"],
 };
 const agentRequests: typeof requests = {
+  "/files/search": ({ framework }) => [`?app=/&framework_id=${framework}`],
   "/files/browse": () => ["?path=/slave/log"],
   "/files/read": ({ framework, task }) => [`?path=/frameworks/${framework}/executors/${task}/runs/latest/stdout&offset=0`],
   "/files/download": ({ framework, task }) => [`?path=/frameworks/${framework}/executors/${task}/runs/latest/stdout`],
