@@ -153,7 +153,8 @@ export class Connection {
     const { locator } = this.#options;
     const send = (url: string, signal = options.signal): Promise<OpenResponse> =>
       this.#followRedirects(parseServer(url), method, target, { ...options, signal });
-    const isPlainRead = method === "GET" && isReadOnly(method, options) && !options.signal;
+    // A repeatable PUT is an upload, which takes too long to try on several servers.
+    const isPlainRead = method !== "PUT" && isReadOnly(method, options) && !options.signal;
     // oxlint-disable-next-line no-unmodified-loop-condition -- with a locator, the loop returns or throws.
     for (let retries = 0; locator; retries++) {
       try {

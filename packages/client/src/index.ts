@@ -12,4 +12,4 @@ export * from "./marathon-client.ts";
 export * from "./mesos-client.ts";
 export { otherAgentsOf } from "./other-agents.ts";
 export { TimeoutBackoff } from "./timeout-backoff.ts";
-export { fetchTransport, type Transport } from "./transport.ts";
+export { fetchTransport, type Transport, type TransportResponse } from "./transport.ts";

@@ -431,9 +431,11 @@ export class MarathonClient {
     return this.connection.get("/v2/history", { signal, query });
   }
 
-  /** The most recent events, oldest first. */
-  recentEvents(options?: CallOptions): Promise<readonly api.ApiEvent[]> {
-    return this.#get("/v2/events/recent", options);
+  /** The most recent events, oldest first. Mesolite 0.4.0 ignores `types`. */
+  recentEvents({ types, signal }: CallOptions & Pick<EventOptions<api.EventType>, "types"> = {}): Promise<
+    readonly api.ApiEvent[]
+  > {
+    return this.connection.get("/v2/events/recent", { signal, query: { event_type: types } });
   }
 
   /**

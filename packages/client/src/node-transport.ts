@@ -8,7 +8,7 @@ import type { Transport } from "./transport.ts";
 export const nodeTransport: Transport = nodeTransportWith(undefined);
 
 /** Like {@link nodeTransport}, with other TLS settings than those of the process. */
-export function nodeTransportWith(tls: Tls | undefined): Transport {
+export function nodeTransportWith(tls: Tls | undefined, { reusesRecent = false } = {}): Transport {
   return async ({ method, url, headers, body, signal, timeoutMs, isRepeatable, onAccepted }) => {
     const silenceMs = 2 * timeoutMs; // The client's own timer must expire first, so that the error has the code `timeout`.
     const response = await openUrl(url, {
@@ -20,6 +20,7 @@ export function nodeTransportWith(tls: Tls | undefined): Transport {
       maxRedirects: 0,
       tls,
       isRepeatable,
+      reusesRecent,
       onAccepted,
     });
     response.on("error", () => {}); // Ignore the error that occurs when the client aborts an unread response. Code that reads the body still receives the error.

@@ -160,10 +160,10 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
       caller,
       withEvents((request, sees) => subscribe(parts, request, sees)),
     ),
-    listRecentEvents: withEvents((_, sees) => ({
+    listRecentEvents: withEvents(({ query }, sees) => ({
       status: 200,
       contentType: "application/json",
-      body: parts.events.recent.toJson(sees),
+      body: parts.events.recent.toJson(sees, query.getAll("event_type")),
     })),
     getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
     watchServices: (request) => (request.query.has("kind") ? watch : observe)(request),

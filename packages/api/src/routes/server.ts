@@ -172,6 +172,7 @@ export const serverHandledOperations = {
     method: "GET",
     path: "/v2/events/recent",
     summary: "List recent events",
+    query: { event_type: array(string(), "Only events of these types.").optional() },
     responses: { 200: returns(array(eventSchema, "Up to 1,000 events since the leader was elected, oldest first.")) },
   },
   getCertificateKeys: {

@@ -1,7 +1,7 @@
 import type { ApplyResult, DeploymentResult, Job } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
-import { bestEffort, lockedText, marathonAt } from "../cluster/request.ts";
+import { bestEffort, lockedText, marathonAt, readAhead } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
 import { pathsReport } from "../files/paths-report.ts";
@@ -23,7 +23,7 @@ import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
 import { dryRunAll, type PlannedRequest, type PlannedRequests } from "../plan/dry-run-all.ts";
-import { failureOf } from "./deployments.ts";
+import { failureOf, affectedBy } from "./deployments.ts";
 
 /** A definition that Marathon has accepted. */
 interface Started {
@@ -66,6 +66,7 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
   for (const { definition, parts = [definition], release } of requests)
     for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
   const started: StartedRequest[] = [];
+  const inProgress = options.wait && projects.length > 0 ? bestEffort(marathonAt(marathon).deployments.list()) : undefined;
   for (const request of requests) {
     const { definition, parts = [definition], release, forecast } = request;
     const stuck = force || !forecast?.deployments.length ? [] : (forecast.stuckServices ?? []);
@@ -79,8 +80,14 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
     } else await print(`${savedText(response)}\n`);
   }
   const listed = projects.some(({ origin }) => origin) ? bestEffort(marathonAt(marathon).projects.list()) : undefined;
+  const isOurs = (id: string): boolean => definitions.some(({ route }) => route?.isOurs(id));
+  const isSettled =
+    started.every(({ parts }) => parts.every(({ deploymentId }) => deploymentId === undefined)) &&
+    (await inProgress)?.flatMap(affectedBy).some(isOurs) === false;
+  if (isSettled)
+    readAhead(marathon, ({ releases, services }) => [services.list(), ...projects.map(({ group }) => releases.list(group.id))]);
   try {
-    await awaitResults(definitions, started, isPlanned, options);
+    await awaitResults(definitions, started, { isPlanned, isSettled }, options);
   } catch (error) {
     for (const { forecast } of requests) for (const line of unreleasedSecretLines(forecast)) writeErr(`${line}\n`);
     throw error;
@@ -93,22 +100,23 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
   }
 }
 
+/** `isSettled`: no deployment has started, and none was in progress. */
 async function awaitResults(
   definitions: readonly Definition[],
   started: readonly StartedRequest[],
-  isPlanned: boolean,
+  { isPlanned, isSettled }: { readonly isPlanned: boolean; readonly isSettled: boolean },
   options: ApplyOptions,
 ): Promise<void> {
   const { wait, marathon } = options;
   const projects = definitions.flatMap(({ project }) => project ?? []);
   const [missing, results]: [string[], string[]] = [[], []];
   for (const { request, version, parts } of started) {
-    missing.push(...(await follow(parts, options)));
+    missing.push(...(await follow(parts, options, isSettled)));
     const lines = await Promise.all(
       parts.map(async ({ definition: { project } }) => project && releaseResult(marathon, project.group.id, version)),
     );
     results.push(...lines.flatMap((line) => line ?? []));
-    if (wait && isPlanned && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
+    if (wait && isPlanned && !isSettled && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
   }
   if (wait) await checkPlacedUploads(definitions, marathon);
   if (wait && isPlanned && started.length > 0)
@@ -129,12 +137,14 @@ async function awaitResults(
 async function follow(
   parts: readonly Started[],
   { wait, timeout, marathon }: WaitOptions & Addresses,
+  isSettled: boolean,
 ): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const id of new Set(parts.map(({ deploymentId }) => deploymentId))) {
     const definitions = parts.flatMap(({ definition, deploymentId }) => (deploymentId === id ? definition : []));
     const isOurs = (appId: string): boolean => definitions.some(({ route }) => route?.isOurs(appId));
-    if (wait && definitions.some(({ route }) => route)) missing.push(...(await waitForApps(marathon, id, { isOurs }, timeout)));
+    if (wait && definitions.some(({ route }) => route))
+      missing.push(...(await waitForApps(marathon, id, { isOurs, isSettled }, timeout)));
     else if (id !== undefined)
       for (const { file } of definitions) await print(`${file === "-" ? "stdin" : file}: deployment ${id} started\n`);
   }

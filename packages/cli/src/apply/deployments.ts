@@ -21,7 +21,7 @@ export function unfinishedIn({ waitsFor, currentActions }: Deployment): readonly
  * recent events.
  */
 export async function failureOf(marathon: string, deploymentId: string | undefined): Promise<string | undefined> {
-  for (const event of (await ifAvailable(marathonAt(marathon).recentEvents())) ?? [])
+  for (const event of (await ifAvailable(marathonAt(marathon).recentEvents({ types: ["deployment_failed"] }))) ?? [])
     if (event.eventType === "deployment_failed" && event.id === deploymentId) return event.reason;
   return undefined;
 }

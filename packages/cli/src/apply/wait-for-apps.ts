@@ -57,12 +57,12 @@ const briefTexts: Readonly<Partial<Record<api.Cause["kind"], string>>> = {
 export async function waitForApps(
   marathon: string,
   deploymentId: string | undefined,
-  { isOurs }: Pick<Route, "isOurs">,
+  { isOurs, isSettled }: Pick<Route, "isOurs"> & { readonly isSettled?: boolean },
   limitMs = Infinity,
 ): Promise<readonly string[]> {
   const wait: Wait = { marathon, deploymentId, isOurs, limitMs, startMs: performance.now(), crashes: new CrashWatch() };
   const apps = await withProgress("Deploying", async (show) => {
-    if ((await waitForDeployment(wait, show)) === "paused") return [];
+    if (!isSettled && (await waitForDeployment(wait, show)) === "paused") return [];
     const [found] = await Promise.all([listApps(wait), sample(wait), requireNoFailedTask(wait)]);
     return (await waitUntilStable(wait, found, show)) ? listApps(wait) : found;
   });
@@ -93,7 +93,7 @@ async function sample(wait: Wait): Promise<void> {
 async function requireNoFailedTask({ marathon, deploymentId }: Wait): Promise<void> {
   if (deploymentId === undefined) return;
   const client = marathonAt(marathon);
-  for (const event of (await ifAvailable(client.recentEvents())) ?? []) {
+  for (const event of (await ifAvailable(client.recentEvents({ types: ["deployment_failed"] }))) ?? []) {
     if (event.eventType !== "deployment_failed" || event.id !== deploymentId || event.reasonCode !== "taskFailed") continue;
     const ids = new Set(event.plan.steps.flatMap(({ actions }) => actions.map(({ app }) => app)));
     const failed = (await bestEffort(client.apps.summaries()))?.find(({ id, state }) => state === "failed" && ids.has(id));

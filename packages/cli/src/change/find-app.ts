@@ -46,7 +46,9 @@ export async function findApp(name: string, marathon: string): Promise<FoundApp>
 export async function isAppOrJob(name: string, marathon: string): Promise<boolean> {
   const { apps, pods, jobs } = marathonAt(marathon);
   const id = idOf(name);
+  const others = Promise.all([ifAvailable(pods.get(id)), ifAvailable(jobs.get(name))]);
+  others.catch(() => {});
   if ((await ifAvailable(apps.get(id)))?.id === id) return true;
-  const [pod, job] = await Promise.all([ifAvailable(pods.get(id)), ifAvailable(jobs.get(name))]);
+  const [pod, job] = await others;
   return pod?.id === id || job?.id === name;
 }

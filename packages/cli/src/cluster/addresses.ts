@@ -8,6 +8,7 @@ import { type ServerGroupOptions, useServerGroup } from "./server-group.ts";
 import { discoverMaster, masterOf } from "./marathons-master.ts";
 import { type Login, loginByToken, splitAddresses, splitLogin, withLogin } from "./credentials.ts";
 import { loadAddresses } from "./load-addresses.ts";
+import { forgetReads } from "./read-ahead.ts";
 
 /** The URLs of the cluster. Credentials in a URL are sent with HTTP basic authentication. */
 export interface Addresses {
@@ -87,6 +88,7 @@ const kinds = ["marathon", "master"] as const;
 
 /** Replaces the values of `--marathon` and `--master` with URLs that contain the credentials. */
 async function resolveAddresses(action: Command): Promise<void> {
+  forgetReads();
   const isTyped = (name: string): boolean => action.getOptionValueSource(name) === "cli";
   const login = loginOf(action.opts(), (isTyped("principal") || isTyped("secret")) && !isTyped("token"));
   const valueOf = (kind: keyof Addresses): string => action.getOptionValue(kind) as string;

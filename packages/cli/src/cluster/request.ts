@@ -13,9 +13,21 @@ import { CommandError, CredentialsError, UnreachableError } from "../report.ts";
 import { problemText } from "./error-text.ts";
 import { contextOfUrl, serverGroupOf } from "./server-group.ts";
 import { withMachinesLoaded } from "./load-addresses.ts";
+import { aheadTransport, commandTransport } from "./read-ahead.ts";
 
 export function marathonAt(url: string, timeoutMs?: number): MarathonClient {
-  return new MarathonClient({ url, timeoutMs, transport: nodeTransport, locator: serverGroupOf("marathon", url) });
+  return new MarathonClient({ url, timeoutMs, transport: commandTransport, locator: serverGroupOf("marathon", url) });
+}
+
+/** Starts reads that later steps repeat with `marathonAt`. Those get the responses, and handle the errors. */
+export function readAhead(url: string, reads: (client: MarathonClient) => readonly Promise<unknown>[]): void {
+  const group = serverGroupOf("marathon", url);
+  const locator = group && {
+    locate: () => group.locate(),
+    read: group.read.bind(group),
+    shouldRetry: () => Promise.resolve(false),
+  };
+  void Promise.allSettled(reads(new MarathonClient({ url, transport: aheadTransport(), locator })));
 }
 
 export function masterAt(url: string, timeoutMs?: number): MasterClient {

@@ -77,8 +77,9 @@ export class ServerGroup implements ServerLocator {
   /** A read goes to the preferred server at once, and its response saves the next write a probe. */
   async read<T>(send: (url: string, signal?: AbortSignal) => Promise<T>): Promise<T> {
     const [url = ""] = this.#urls;
-    // Only a search finds the leading master.
-    if (performance.now() < this.#expiresAtMs || this.#options.kind === "master") return send(await this.locate());
+    const hasResult = performance.now() < this.#expiresAtMs;
+    const isMaster = this.#options.kind === "master";
+    if (hasResult && (this.#isSearching || this.#found === undefined) && !isMaster) return send(await this.locate());
     this.#announce(url);
     const early = new AbortController();
     const sent = send(url, early.signal);
@@ -91,13 +92,27 @@ export class ServerGroup implements ServerLocator {
       // After an election, the request may still be waiting for the previous leader.
       return (await this.locate()) === url && performance.now() - startedMs < probeTimeoutMs;
     };
-    const prompt = await Promise.race([isAnswered, sleep(slowReadMs, undefined, { ref: false })]);
-    if (prompt && this.#expiresAtMs !== Number.POSITIVE_INFINITY && url === this.#urls[0])
-      [this.#found, this.#search, this.#expiresAtMs] = [url, Promise.resolve(url), performance.now() + reuseMs];
-    if (prompt ?? (await Promise.race([isAnswered, isWorthWaiting()]))) return sent;
+    if (isMaster) {
+      // Only a search shows that this master leads.
+      if (await isWorthWaiting()) return sent;
+    } else {
+      void isAnswered.then((works) => works && !early.signal.aborted && this.#confirm(url));
+      const prompt = await Promise.race([isAnswered, sleep(slowReadMs, undefined, { ref: false })]);
+      if (!prompt && !this.#isSearching) this.#expiresAtMs = 0;
+      if (prompt ?? (await Promise.race([isAnswered, isWorthWaiting()]))) return sent;
+    }
     early.abort();
     this.#announced = undefined;
     return send(await this.locate());
+  }
+
+  get #isSearching(): boolean {
+    return this.#expiresAtMs === Number.POSITIVE_INFINITY;
+  }
+
+  #confirm(url: string): void {
+    if (this.#isSearching || url !== this.#urls[0]) return;
+    [this.#found, this.#search, this.#expiresAtMs] = [url, Promise.resolve(url), performance.now() + reuseMs];
   }
 
   #announce(url: string): void {
@@ -111,7 +126,7 @@ export class ServerGroup implements ServerLocator {
     if (this.#found === undefined || !(status === 0 || isLeaderError)) return false;
     if (retries >= (code === "timeout" ? 1 : maxRetries)) return false;
     await sleep(retryDelayMs);
-    if (this.#expiresAtMs !== Number.POSITIVE_INFINITY) this.#expiresAtMs = 0;
+    if (!this.#isSearching) this.#expiresAtMs = 0;
     return true;
   }
 

@@ -30,7 +30,7 @@ export async function uploadStream(
       pingIntervalMs,
     );
     try {
-      const options = { method, headers, body, silenceMs: transferTimeoutMs, maxRedirects: 0 };
+      const options = { method, headers, body, silenceMs: transferTimeoutMs, maxRedirects: 0, reusesRecent: true };
       const response = await openUrl(url, { ...options, signal: gone.signal });
       return { status: response.statusCode ?? 0, headers: {}, body: response.on("error", () => {}) };
     } finally {

@@ -45,13 +45,13 @@ export async function fitToCluster(
     );
   };
   const kept = (hasObjections && (await optional(marathonAt(marathon).volumes.keptImages(group.id)))) || [];
-  const pins = await chooseImages(project, { marathon, apps, kept, inspectorOf }, options);
+  const [pins, mounts] = await Promise.all([
+    chooseImages(project, { marathon, apps, kept, inspectorOf }, options),
+    mountInputFor(project, marathon),
+  ]);
   const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));
   const { isOlderRelease } = inspector;
-  const [mounts, volumes = []] = await Promise.all([
-    mountInputFor(project, marathon),
-    optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` })),
-  ]);
+  const volumes = (await optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` }))) ?? [];
   for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
     {

@@ -5,6 +5,7 @@ import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError, inPlainWords } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { teamGroupOf } from "./in-team-group.ts";
+import { readBeforeGroupIsKnown, readGroup } from "./project-reads.ts";
 
 /**
  * Adds what the cluster knows before a project can be converted: its team's group, and its variables.
@@ -36,8 +37,11 @@ async function lookUp(
   chosen: string | undefined,
   marathon: string,
 ): Promise<Pick<ComposeInput, "parentGroup" | "stored">> {
+  readBeforeGroupIsKnown(outline.id, marathon);
   const team = outline.hasExplicitId || chosen !== undefined ? undefined : await teamGroupOf(file, outline, marathon);
-  const request = marathonAt(marathon).projects.variables(posix.join(team ?? "/", outline.id), { values: true });
+  const id = posix.join(team ?? "/", outline.id);
+  readGroup(id, marathon);
+  const request = marathonAt(marathon).projects.variables(id, { values: true });
   // A later request reports a missing permission, with advice.
   const unlessDenied = (error: unknown): Promise<undefined> | undefined => {
     if (!(error instanceof ClientError && error.code === "forbidden" && error.isDeclined)) return Promise.reject(error as Error);

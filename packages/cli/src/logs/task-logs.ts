@@ -59,11 +59,14 @@ export function labelIn(scope: string, id: string): string {
 /** Prints the last lines of each log of a task. Returns whether anything was printed. */
 export async function printTail({ task, readings }: OpenedTask, tail: number): Promise<boolean> {
   let isSilent = true;
-  for (const reading of readings) {
+  const downloads = tail === Number.POSITIVE_INFINITY ? readings.map(({ file }) => file.download()) : [];
+  void Promise.allSettled(downloads);
+  for (const [index, reading] of readings.entries()) {
+    const download = downloads[index];
     const { file } = reading;
     try {
-      if (tail === Number.POSITIVE_INFINITY) {
-        await printWhole(reading);
+      if (download) {
+        await printWhole(reading, download);
         if (reading.next > 0) isSilent = false;
       } else {
         const size = await file.size();
@@ -89,11 +92,11 @@ export function noteUnreadable(task: Task, { file }: Reading, error: Error): voi
 }
 
 /**
- * Downloads the whole log and prints it unchanged. If a slow reader such as a pager stalls the download until the connection
+ * Prints the whole log unchanged. If a slow reader such as a pager stalls the download until the connection
  * closes, the rest of the log is read page by page.
  */
-async function printWhole(reading: Reading): Promise<void> {
-  const { start, chunks } = await reading.file.download();
+async function printWhole(reading: Reading, download: ReturnType<LogFile["download"]>): Promise<void> {
+  const { start, chunks } = await download;
   reading.next = start;
   noteDeleted(reading, start);
   try {

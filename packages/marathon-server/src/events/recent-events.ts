@@ -47,8 +47,10 @@ export class RecentEvents {
   }
 
   /** Returns the events that the caller may view as a JSON array, oldest first. */
-  toJson(sees: CanView): string {
-    const seen = this.#events.filter(({ event }) => event.about.every(sees));
+  toJson(sees: CanView, types: readonly string[] = []): string {
+    const seen = this.#events.filter(
+      ({ event }) => (types.length === 0 || types.includes(event.eventType)) && event.about.every(sees),
+    );
     return `[${seen.map(({ event }) => eventJson(event)).join(",")}]`;
   }
 }

@@ -4,15 +4,20 @@ import type { Duplex } from "node:stream";
 
 /** Less than the 30 s after which Mesolite's servers close an idle connection. */
 const maxIdleMs = 25_000;
+/** A connection that has worked within this time is as likely to work as a new one. */
+const recentMs = 1_000;
 const maxIdlePerServer = 8;
 /** A daemon that asks thousands of agents keeps connections to only this many. */
 const maxServers = 256;
 
 /**
  * Saves requests the two round trips and the TLS handshake of a new connection. The server may close a connection just as a request is
- * sent, so all requests must be safe to repeat. They must also have the same TLS settings. Idle connections keep no process alive.
+ * sent, so a request must be safe to repeat, unless `hasRecent` is true. All must have the same TLS settings. Idle connections keep no
+ * process alive.
  */
 export class ConnectionPool extends Agent {
+  readonly #freedAtMs = new WeakMap<Duplex, number>();
+
   constructor() {
     super({ keepAlive: true, keepAliveMsecs: 10_000, maxFreeSockets: maxIdlePerServer, timeout: maxIdleMs });
   }
@@ -26,7 +31,14 @@ export class ConnectionPool extends Agent {
     return guarded(options.createConnection(options, (error, socket) => done(error, guarded(socket))));
   }
 
+  /** Whether the next request to this server gets a connection that has just worked. */
+  hasRecent(host: string, port: number): boolean {
+    const socket = this.freeSockets[this.getName({ host, port })]?.at(-1);
+    return socket?.writable === true && performance.now() - (this.#freedAtMs.get(socket) ?? -Infinity) < recentMs;
+  }
+
   override keepSocketAlive(socket: Duplex): boolean {
+    this.#freedAtMs.set(socket, performance.now());
     return Object.keys(this.freeSockets).length < maxServers && Boolean(super.keepSocketAlive(socket));
   }
 }

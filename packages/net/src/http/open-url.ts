@@ -30,6 +30,8 @@ export interface OpenUrlOptions {
   readonly tls?: Tls | undefined;
   /** Whether the request may be sent twice, and can therefore use an idle connection. Default: true for GET. */
   readonly isRepeatable?: boolean | undefined;
+  /** Lets a request that cannot be repeated use a connection that has just worked. */
+  readonly reusesRecent?: boolean | undefined;
   /** Called when a new TCP connection is established, before the TLS handshake. */
   readonly onAccepted?: (() => void) | undefined;
 }
@@ -111,17 +113,19 @@ async function send(
     headers,
     tls,
     isRepeatable = method === "GET",
+    reusesRecent,
     onAccepted,
   }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   // A client's list of masters may be stale, and an agent machine may have taken over one of the addresses.
   const isForMasters = hasClusterPassword(headers?.["Authorization"] ?? authorization.Authorization);
-  const pool = isRepeatable && !body && (await poolFor(url, tls, isForMasters));
+  const mayRepeat = isRepeatable && !body;
+  const pool = (mayRepeat || reusesRecent) && (await poolFor(url, tls, isForMasters));
   const options = {
     method,
     hostname: bareHost(url.hostname),
-    port: url.port,
+    port: portOf(url),
     path: `${url.pathname}${url.search}`,
     headers: { Accept: "application/json", ...type, ...authorization, ...headers },
     timeout: silenceMs, // `setTimeout` alone would start only after connecting.
@@ -129,7 +133,7 @@ async function send(
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters, onAccepted)
       : { agent: false }),
-    ...(pool && { agent: pool }),
+    ...(pool && (mayRepeat || pool.hasRecent(bareHost(url.hostname), portOf(url))) && { agent: pool }),
   };
   return new Promise((resolve, reject) => {
     let hasResponse = false;
@@ -140,7 +144,7 @@ async function send(
     if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
     sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
     sent.on("error", (error: NodeJS.ErrnoException) => {
-      if (!hasResponse && hadStaleConnection(sent, error))
+      if (mayRepeat && !hasResponse && hadStaleConnection(sent, error))
         return resolve(
           send(url, authorization, { json, method, silenceMs, signal, headers, tls, onAccepted, isRepeatable: false }),
         );
@@ -152,6 +156,10 @@ async function send(
     // A server that rejects the request closes the connection, and a further write could then hide its response.
     sent.once("response", () => body.unpipe(sent)).once("close", () => body.destroy());
   });
+}
+
+function portOf({ port, protocol }: URL): number {
+  return Number(port) || (protocol === "https:" ? 443 : 80);
 }
 
 let plainPool: ConnectionPool | undefined;
