@@ -65,6 +65,11 @@ step("a restore undoes a mistake on every member", async () => {
 
 // Debian has one version of PostgreSQL, so only the volumes are new.
 step("an export and an import bring the data to a new database", async () => {
+  // The machines lack the room for a third copy.
+  const replaced = JSON.parse(await inExample("mesolite volumes --json")).flatMap(({ id, state }) =>
+    state === "retained" ? id : [],
+  );
+  await inExample(`mesolite volumes delete --yes ${replaced.join(" ")}`);
   const systemId = "select system_identifier from pg_control_system()";
   const before = await sql(systemId);
   const [dump, load] = blocksOf("Upgrading");
