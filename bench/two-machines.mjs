@@ -59,14 +59,14 @@ export async function startCluster(flags, mesolite = join(root, "bin/mesolite"))
 async function startMachine(mesolite, index, words, flags) {
   const name = `m${index}`;
   const options = ["--foreground", "--ip", ips[index], "--name", name, "--dir", join(process.cwd(), name)];
-  const command = [process.execPath, mesolite, ...words, ...options, "--", ...flags];
+  const command = [mesolite, ...words, ...options, "--", ...flags];
   startDaemon(`${name}.log`, "env", [...onMachine(index), ...command]);
   await until(async () => readFileSync(`${name}.log`, "utf8").includes("is ready in the cluster"));
   return readFileSync(`${name}.log`, "utf8");
 }
 
-/** Returns the `ssh` command for the second machine. It uses the same cipher as the agents, which is faster than its default. */
-export async function startSsh() {
+/** Returns the `ssh` command for a machine. It uses the same cipher as the agents, which is faster than its default. */
+export async function startSsh(index = 1) {
   const sshd = (await sh("which sshd || :")).trim();
   if (sshd === "") return console.error("volumes: the move has no baseline, because sshd is not on the PATH");
   // The sandbox gets its own accounts, so that the login depends on nothing of this machine's root user.
@@ -74,9 +74,16 @@ export async function startSsh() {
     { echo "root:*:0:0::$PWD:/bin/sh"; echo 'sshd:*:65533:65534::/:/bin/false'; grep -Ev '^(root|sshd):' /etc/passwd; } > passwd
     echo 'root:*:::::::' > shadow; mount --bind passwd /etc/passwd; mount --bind shadow /etc/shadow`);
   const key = join(process.cwd(), "key");
-  const options = [`-oListenAddress=${ips[1]}`, `-oAuthorizedKeysFile=${key}.pub`, "-oStrictModes=no"];
-  startDaemon("sshd.log", "nsenter", [...onSecond, sshd, "-De", "-f/dev/null", `-h${key}`, ...options]);
-  const ssh = "ssh -F /dev/null -i key -c aes256-gcm@openssh.com -oBatchMode=yes -oUserKnownHostsFile=known_hosts";
-  await until(() => sh(`${ssh} ${ips[1]} echo ready`));
+  const options = [`-oListenAddress=${ips[index]}`, `-oAuthorizedKeysFile=${key}.pub`, "-oStrictModes=no", "-oMaxSessions=100"];
+  startDaemon("sshd.log", "env", [
+    ...(index === 1 ? ["nsenter", ...onSecond] : []),
+    sshd,
+    "-De",
+    "-f/dev/null",
+    `-h${key}`,
+    ...options,
+  ]);
+  const ssh = `ssh -F /dev/null -i ${key} -c aes256-gcm@openssh.com -oBatchMode=yes -oUserKnownHostsFile=${process.cwd()}/known_hosts`;
+  await until(() => sh(`${ssh} ${ips[index]} echo ready`));
   return ssh;
 }

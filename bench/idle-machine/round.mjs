@@ -1,10 +1,12 @@
 // One round, in a sandbox. Prints the memory and the CPU use of both machines by process name.
+// The CPU use and the counts are those of the second period, and the memory is read after every second one.
 import { readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pidsMentioning, readOrEmpty } from "../process-memory.mjs";
 import { addSecondNamespace, startCluster } from "../two-machines.mjs";
 
-const [directory, program, settleMs, windowMs] = process.argv.slice(2);
+const [directory, program, period] = process.argv.slice(2);
+const periodMs = Number(period);
 const tickMs = 10;
 
 process.chdir(directory);
@@ -12,20 +14,40 @@ await addSecondNamespace();
 const ownPids = new Set(pidsMentioning(""));
 const cluster = await startCluster([], program);
 await cluster.addSecondMachine();
-await sleep(Number(settleMs));
-const before = sample();
-await sleep(Number(windowMs));
-const after = sample();
-
-const result = { master: { memory: {}, CPU: {} }, agent: { memory: {}, CPU: {} } };
-const add = (figures, name, value) => (figures[name] = (figures[name] ?? 0) + value);
-for (const { machine, name, memoryMB, cpuMs } of before) {
-  add(result[machine].memory, name, memoryMB);
-  add(result[machine].CPU, name, (-100 * cpuMs) / Number(windowMs));
+const results = [];
+await sleep(periodMs);
+const [before, countsBefore] = [sample(), counts()];
+await sleep(periodMs);
+report(
+  "CPU",
+  "percent",
+  [...sample(), ...before.map((one) => ({ ...one, cpuMs: -one.cpuMs }))],
+  ({ cpuMs }) => (100 * cpuMs) / periodMs,
+);
+for (const [name, count] of Object.entries(counts()))
+  results.push({ name, unit: "per minute", parts: { all: ((count - countsBefore[name]) * 60_000) / periodMs } });
+for (const periods of [2, 4, 6, 8]) {
+  if (periods > 2) await sleep(2 * periodMs);
+  report(`memory after ${(periods * periodMs) / 60_000} minutes`, "MB", sample(), ({ memoryMB }) => memoryMB);
 }
-for (const { machine, name, cpuMs } of after) add(result[machine].CPU, name, (100 * cpuMs) / Number(windowMs));
-console.log(JSON.stringify(result));
+console.log(JSON.stringify(results));
 process.exit(0);
+
+function report(quantity, unit, processes, figureOf) {
+  for (const machine of ["master", "agent"]) {
+    const parts = {};
+    for (const one of processes) if (one.machine === machine) parts[one.name] = (parts[one.name] ?? 0) + figureOf(one);
+    results.push({ name: `${machine}, ${quantity}`, unit, parts });
+  }
+  console.error(program, JSON.stringify(results.at(-2)));
+}
+
+function counts() {
+  return {
+    "both machines, new processes and threads": Number(readOrEmpty("/proc/loadavg").split(" ").at(-1)),
+    "master, new connections": Number(/^Tcp:(?: -?\d+){4} (\d+)/m.exec(readOrEmpty("/proc/net/snmp"))[1]),
+  };
+}
 
 function sample() {
   return pidsMentioning("").flatMap((pid) => {

@@ -40,7 +40,7 @@ export async function startCluster({ machines }) {
 
 async function startMember(machine, ...words) {
   const options = ["--foreground", "--ip", machine.ip, "--dir", `${machine.directory}/mesolite`];
-  const log = machine.start("member", [process.execPath, program, ...words, ...options]);
+  const log = machine.start("member", [program, ...words, ...options]);
   await until(async () => log().includes("is ready in the cluster"));
   return log();
 }

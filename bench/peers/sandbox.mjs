@@ -84,9 +84,11 @@ export function planSandbox(name) {
   };
 }
 
+let sandboxes = 0;
+
 /** Returns the program's standard output. */
 export async function runInSandbox(program, args) {
-  const { cgroups, createArgs, createCgroups } = planSandbox(`mesolite-peers-${process.pid}`);
+  const { cgroups, createArgs, createCgroups } = planSandbox(`mesolite-peers-${process.pid}-${sandboxes++}`);
   let child;
   const kill = () => child?.kill("SIGKILL");
   process.on("SIGINT", kill).on("SIGTERM", kill);

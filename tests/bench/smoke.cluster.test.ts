@@ -7,9 +7,11 @@ import { repository, runProgram } from "../support/program.ts";
 
 const needs: Record<string, Parameters<typeof need>[1][]> = {
   batch: ["zookeeper", "cgroupV1", "netns", "slurm"],
+  cli: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "micromamba"],
   compose: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "redis", "micromamba"],
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
   "large-cluster": ["zookeeper", "cgroupV1", "netns"],
+  levelling: ["docker", "zookeeper", "cgroupV1", "netns"],
   logs: ["root", "cgroupV1", "netns"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroups"],
@@ -26,7 +28,8 @@ test.for(names)("the benchmark %s runs", { tags: ["slow"], timeout: 330_000 }, a
   need(context, ...(needs[name] ?? []));
   const { status, output } = await runProgram(process.execPath, [`${repository}/bench/${name}.mjs`, "--smoke"], {
     timeoutMs: 300_000,
-    env: name === "compose" ? { PATH: `${process.env["PATH"]}:${condaPrograms("docker-compose", "5.5.1")}` } : {},
+    env:
+      name === "compose" || name === "cli" ? { PATH: `${process.env["PATH"]}:${condaPrograms("docker-compose", "5.5.1")}` } : {},
   });
   expect(status, output).toBe(0);
   expect(output).toContain(`{"bench":"${name}","case":`);

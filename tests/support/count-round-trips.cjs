@@ -11,6 +11,8 @@ let now = 0;
 
 http.request = (...args) => {
   const sent = request(...args);
+  // A tunnel through Marathon adds two round trips, which are not counted.
+  if (sent.method === "CONNECT") return sent;
   const entry = { due: now + (sent.reusedSocket ? 1 : 3) };
   const line = `${now} ${entry.due} ${sent.method} ${sent.getHeader("host")}${sent.path}\n`;
   const emit = sent.emit.bind(sent);

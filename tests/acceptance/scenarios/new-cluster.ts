@@ -24,6 +24,7 @@ import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 import { requestsOf, startLoad } from "../web.ts";
 import { machineShutdown } from "./machine-shutdown.ts";
+import { footprint } from "./footprint.ts";
 
 /** Creates a cluster on the machine `solo`, adds `partner`, and ends with `leave` on both. Neither knows its public address. */
 export function newCluster(): void {
@@ -44,6 +45,8 @@ export function newCluster(): void {
     await on.solo.run((report.output.match(/ufw allow .*/g) ?? []).join("\n"));
     await poll(() => asAdmin("doctor")).toContain("Containers reach DNS and virtual IPs");
   });
+
+  footprint();
 
   step("a deployer runs the Compose project there with the images' own users, closed to the neighbour", async () => {
     const asSam = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=sam mesolite ${words}`);

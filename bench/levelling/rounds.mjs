@@ -1,0 +1,51 @@
+// In each round, a laptop logs in, releases a new image and starts a run. It runs in a sandbox, and prints a sample for each round.
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "node:tls";
+import { root } from "../../scripts/prepare.mjs";
+import { importImage } from "../docker-engine.mjs";
+import { readOrEmpty } from "../process-memory.mjs";
+import { addSecondNamespace, ips, sh, shOn, startCluster, startEngine } from "../two-machines.mjs";
+
+const [directory, rounds, roundMs] = process.argv.slice(2);
+const lines = async (script) => Number(await sh(`(${script}) | wc -l`));
+
+async function sample() {
+  const daemons = ["member", "zookeeper", "master", "marathon", "agent", "dns", "proxy"];
+  const sum = (read) =>
+    daemons.reduce((total, name) => total + read(`/proc/${Number.parseInt(readOrEmpty(`m0/run/${name}.pid`))}`), 0);
+  const zookeeper = connect({ host: ips[0], port: 2281, ca: cluster.access.ca });
+  zookeeper.write("srvr");
+  return {
+    "ZooKeeper nodes": Number(/Node count: (\d+)/.exec(await text(zookeeper))[1]),
+    memory: Math.round(sum((path) => Number(/^Pss_Anon:\s+(\d+)/m.exec(readOrEmpty(`${path}/smaps_rollup`))[1]) * 1024) / 1e6),
+    descriptors: sum((path) => readdirSync(`${path}/fd`).length),
+    rules: await lines("nft list ruleset; iptables-save; ip rule; ip route show table all"),
+    containers: await lines("docker ps -aq"),
+    "images in the engine": await lines("docker images -q"),
+    "stored images": (await cluster.api("/v2/images")).images.length,
+  };
+}
+
+process.chdir(directory);
+mkdirSync("shop");
+writeFileSync("shop/compose.yaml", 'services: { web: { build: ".", init: true, command: sleep 100000, ports: ["7090:80"] } }');
+writeFileSync("shop/Dockerfile", "FROM bench:1\nCOPY version /\n");
+await addSecondNamespace();
+await importImage(await startEngine(1), "bench:1", `${directory}/image`);
+await startEngine(0);
+const cluster = await startCluster([]);
+const [samples, startMs] = [[], performance.now()];
+for (let round = 1; round <= Number(rounds); round++) {
+  await shOn(
+    1,
+    `export PATH=${root}/bin:$PATH XDG_CONFIG_HOME=${directory}/config; cd shop; echo ${round} > version
+    ${cluster.loginCommand}; mesolite apply --timeout 300secs; cd /; mesolite run -- true`,
+  );
+  await sleep(Math.max(0, startMs + round * Number(roundMs) - performance.now()));
+  samples.push(await sample());
+  console.error(round, JSON.stringify(samples.at(-1)));
+}
+console.log(JSON.stringify(samples));
+process.exit(0);
