@@ -329,6 +329,8 @@ export const directoryOrder = {
     "notifications/",
     "login/",
     "rotation/",
+    "backup/open-backups.ts",
+    "teams/open-teams.ts",
     "start-member.ts",
     "index.ts",
   ],

@@ -18,6 +18,8 @@ export interface GuardParts {
 
 /** How often the free disk space and memory are read. */
 const intervalMs = 200;
+/** Without a container there is nothing to stop, and each launch checks the disk itself. */
+const idleIntervalMs = 2_000;
 
 export class Guards {
   /** The containerizer that the rest of the agent must use. */
@@ -26,6 +28,9 @@ export class Guards {
   readonly #disks: readonly DiskGuard[];
   readonly #all: readonly { check(): Promise<void> }[];
   #timer: NodeJS.Timeout | undefined;
+  #launches = 0;
+  /** Defined during a long pause. */
+  #wake: (() => void) | undefined;
 
   constructor(backends: Containerizer, { options, volumeDisk, state, feed }: GuardParts) {
     const { minFreeDiskBytes = 0, minFreeMemoryBytes = 0, acls } = options;
@@ -56,20 +61,34 @@ export class Guards {
         warn,
       });
     this.#all = [...this.#disks, memory, storage].flatMap((guard) => guard || []);
-    this.containers = storage?.watch(containers) ?? containers;
+    const watched = storage?.watch(containers) ?? containers;
+    const launch: Containerizer["launch"] = (...args) => {
+      this.#launches++;
+      this.#wake?.();
+      return watched.launch(...args).finally(() => this.#launches--);
+    };
+    this.containers = { ...watched, launch };
   }
 
   /** @param onPoll called before each check, so that the caller can react to a change of `diskShortage` */
   start(onPoll: () => void): void {
     if (this.#all.length === 0) return;
-    this.#timer = setInterval(() => {
+    const schedule = (isIdle = false): void => {
+      clearTimeout(this.#timer);
+      this.#wake = isIdle ? schedule : undefined;
+      this.#timer = setTimeout(check, isIdle ? idleIntervalMs : intervalMs).unref();
+    };
+    const check = (): void => {
+      schedule(this.#launches === 0 && this.#evictable.running().length === 0);
       if (this.#disks.length > 0) onPoll();
       for (const guard of this.#all) void guard.check();
-    }, intervalMs).unref();
+    };
+    schedule();
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#wake = undefined;
+    clearTimeout(this.#timer);
   }
 
   /** Returns why no task may start, or undefined. */

@@ -2,7 +2,7 @@ import type { Ipv4Range } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { addRoutes, checkRangeIsFree, type Lock, resolverAddress, loadRestartGrace, tryLock } from "@mesolite/host-network/vips";
 import { type Log, StartError } from "@mesolite/runtime";
-import { OutageLog } from "@mesolite/service";
+import { OutageLog, settledSignature } from "@mesolite/service";
 import { removePreviousRange } from "./open-virtual-ips.ts";
 import type { VipFlags } from "./vips/vip-flags.ts";
 import { publishResolver, suspendResolver } from "./resolver/resolver-files.ts";
@@ -60,10 +60,14 @@ export async function startTaskResolver({ flags, log, listen }: TaskResolverOpti
     // A file that was published earlier would leave tasks without any name server.
     if (lock && !isListening) suspendResolver(dir);
   };
+  let published: string | undefined;
   const refresh = async (): Promise<void> => {
+    const signature = settledSignature([dir, "/etc"].flatMap((parent) => [`${parent}/resolv.conf`, `${parent}/nsswitch.conf`]));
+    if (problem === undefined && signature !== undefined && signature === published) return;
     try {
       if (problem === undefined) publishResolver(dir, range);
       else await open().catch(onFailure);
+      published = signature;
       outage.clear();
     } catch (error) {
       outage.report(`Failed to update ${dir}/resolv.conf: ${errorMessage(error)}`);

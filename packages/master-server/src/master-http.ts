@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { RequestListener } from "node:http";
 import {
   agentFilesRefusal,
@@ -10,6 +11,7 @@ import {
   batchedCallsHeader,
   statisticsRefusal,
   terminalRefusal,
+  missingAgents,
 } from "@mesolite/master";
 import { type Acls, mediaTypes, type Realm, type Viewer } from "@mesolite/http-api";
 import {
@@ -191,6 +193,7 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
 
 function rowHandler(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
   return async (request, path, found, identity) => {
+    if (path === "/slaves" && request.query.get("wait") === "missing") await untilAgentIsMissing(parts, request);
     const sinceMs = performance.now();
     // Schedulers and the callers of /redirect look for the leader themselves, and try another master after an error.
     const needsLeader = found.route.gate !== undefined || operatorApiPath.test(path);
@@ -212,6 +215,13 @@ function rowHandler(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<t
     }
     return perform(parts, request, result, identity.principal);
   };
+}
+
+/** Holds Marathon's request for up to 20 s, which saves both daemons a request in each second. */
+async function untilAgentIsMissing({ term, context }: MasterHttpParts, { raw }: HttpRequest): Promise<void> {
+  const isQuiet = (): boolean => term() !== undefined && missingAgents(context(undefined).state).length === 0;
+  for (let seconds = 0; seconds < 20 && !raw.socket.destroyed && isQuiet(); seconds++)
+    await sleep(1_000, undefined, { ref: false });
 }
 
 /**

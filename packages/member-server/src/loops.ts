@@ -7,7 +7,7 @@ import { OutageLog } from "@mesolite/service";
 /** A step that has failed for this long is logged, and appears in the cluster's status. */
 const reportAfterMs = 10_000;
 /** A loop that waits for events still runs this often, in case it has missed one. */
-const fallbackIntervalMs = 15_000;
+const fallbackIntervalMs = 30_000;
 
 /** The background work of the member daemon. Each loop repeats an idempotent step, so a failure needs no other handling. */
 export class Loops {
@@ -26,7 +26,7 @@ export class Loops {
   }
 
   /**
-   * Runs `step` now, and again `intervalMs` after each run.
+   * Runs `step` now, and again at most `intervalMs` after each run.
    * @param purpose completes the sentence "Cannot …"
    * @returns a function that starts the next run without waiting for the interval
    */
@@ -49,7 +49,7 @@ export class Loops {
         }
         const pauseMs = isDue || signal.aborted ? 0 : typeof intervalMs === "number" ? intervalMs : intervalMs();
         await new Promise<void>((resolve) => {
-          const timer = setTimeout(resolve, pauseMs);
+          const timer = setTimeout(resolve, aligned(pauseMs));
           endPause = () => {
             clearTimeout(timer);
             resolve();
@@ -70,11 +70,12 @@ export class Loops {
   /** Like `start`, for a step whose work begins with an event. It uses `intervalMs` only while it has work, or fails. */
   startOnDemand(
     purpose: string,
-    intervalMs: number,
+    intervalMs: number | (() => number),
     hasWork: () => boolean,
     step: (signal: AbortSignal) => Promise<unknown>,
   ): () => void {
-    return this.start(purpose, () => (hasWork() || this.#failures.has(purpose) ? intervalMs : fallbackIntervalMs), step);
+    const busyMs = typeof intervalMs === "number" ? () => intervalMs : intervalMs;
+    return this.start(purpose, () => (hasWork() || this.#failures.has(purpose) ? busyMs() : fallbackIntervalMs), step);
   }
 
   warnings(): ClusterWarning[] {
@@ -87,6 +88,25 @@ export class Loops {
     this.#stopping.abort();
     await Promise.all(this.#running);
   }
+}
+
+/** Makes the loops wake together, because waking an idle process costs more than most steps. */
+function aligned(pauseMs: number): number {
+  if (pauseMs === 0 || pauseMs % 1_000 !== 0) return pauseMs;
+  const leftMs = pauseMs - (performance.now() % pauseMs);
+  // A timer may fire a little early.
+  return leftMs < 10 ? pauseMs : Math.ceil(leftMs);
+}
+
+/** For a step that may take long, and that is safe to leave behind when the daemon stops. */
+export function abandonable(step: (signal: AbortSignal) => Promise<unknown>): (signal: AbortSignal) => Promise<unknown> {
+  return (signal) =>
+    new Promise((resolve, reject) => {
+      signal.addEventListener("abort", resolve);
+      void step(signal)
+        .then(resolve, reject)
+        .finally(() => signal.removeEventListener("abort", resolve));
+    });
 }
 
 /** Calls `work` for every item, with at most `limit` calls in progress. */

@@ -7,19 +7,10 @@ import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite
 import { type Log, StartError, ThrottledLog } from "@mesolite/runtime";
 import { AuditLog, Cleanup, type Daemon, type Failure } from "@mesolite/service";
 import { addressRoutes } from "./http/address-routes.ts";
-import { sessionRoutes } from "./login/session-routes.ts";
-import { tokenRoutes } from "./login/token-routes.ts";
 import { ownAddresses } from "./notifications/destination.ts";
-import { notificationRoutes } from "./notifications/notification-routes.ts";
 import { openNotifications } from "./notifications/open-notifications.ts";
 import { openRotation } from "./rotation/open-rotation.ts";
-import { rotationRoutes } from "./rotation/rotation-routes.ts";
-import { type BackupSettings, parseBackupFlags } from "./settings/backup-flags.ts";
-import { backupRoutes } from "./http/backup-routes.ts";
 import { LossRecovery } from "./backup/loss-recovery.ts";
-import { repositoryOf } from "./backup/repository-settings.ts";
-import { scheduleBackups } from "./backup/schedule-backups.ts";
-import { scheduleUploads } from "./backup/schedule-uploads.ts";
 import { ContainerNetwork } from "./components/container-network.ts";
 import { openRunner } from "./components/open-runner.ts";
 import { type Runner, serialQueue } from "./components/runner.ts";
@@ -33,7 +24,6 @@ import { machineRoutes } from "./http/machine-routes.ts";
 import { removalRoutes, settleTimeoutMs } from "./http/removal-routes.ts";
 import { bindRoutes } from "./http/route.ts";
 import { statusRoutes } from "./http/status-routes.ts";
-import { teamRoutes } from "./http/team-routes.ts";
 import { userRoutes } from "./http/user-routes.ts";
 import { frameworkRoutes } from "./http/framework-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
@@ -46,7 +36,6 @@ import { type NetworkHost, networkHost } from "./network/network-host.ts";
 import { NetworkLink } from "./network/network-link.ts";
 import { Catalog, type SettingsSection } from "./settings/catalog.ts";
 import { LocalSettings } from "./settings/local-settings.ts";
-import { valuesOfFlags } from "./settings/machine-flags.ts";
 import { settingsRoutes } from "./http/settings-routes.ts";
 import { missingVolumePrograms } from "./setup/volume-programs.ts";
 import { Replica } from "./store/replica.ts";
@@ -57,8 +46,11 @@ import { MasterLink } from "./sync/master-link.ts";
 import { openMaster } from "./masters/open-master.ts";
 import { Synchronizer } from "./sync/synchronizer.ts";
 import { openUpgrades } from "./upgrade/open-upgrades.ts";
-import { upgradeRoutes } from "./upgrade/upgrade-routes.ts";
 import { parseZooKeeperFlags } from "./zookeeper/zookeeper-flags.ts";
+import { openBackups } from "./backup/open-backups.ts";
+import { openLogins } from "./login/open-logins.ts";
+import { Loops } from "./loops.ts";
+import { openTeams } from "./teams/open-teams.ts";
 
 const program = "mesolite member";
 
@@ -95,7 +87,6 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const { layout, config, keys } = identity;
   const replica = await Replica.load(identity);
   const link = new MasterLink(identity, replica);
-  cleanup.add(() => link.close());
   const certificate = await MachineCertificate.load(identity, link);
   const master = keys && openMaster(identity, keys, replica, log);
   if (!options.networkHost) cleanup.add(followKernelChanges());
@@ -110,7 +101,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     // On a full disk, the daemons start with their previous files, of which the context is written last. A loop retries.
     if (!existsSync(layout.context)) throw error;
   });
-  const monitor = new HealthMonitor(settings.identity, () => daemons.status(), log, master?.ensemble);
+  const loops = new Loops(log);
+  const monitor = new HealthMonitor(settings.identity, () => daemons.status(), loops, master?.ensemble);
   cleanup.add(() => monitor.close());
   const network = new NetworkLink({
     identity: settings.identity,
@@ -123,32 +115,27 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     },
   });
   cleanup.add(() => network.close());
-  const sync = new Synchronizer({ replica, daemons, link, certificate, master, settings, monitor, network, log });
+  cleanup.add(() => loops.stop());
+  const sync = new Synchronizer({ replica, daemons, link, certificate, master, settings, monitor, network, loops, log });
+
+  const parts = {
+    identity,
+    replica,
+    link,
+    daemons,
+    master: master && { ...master, catalog },
+    loops,
+    log,
+    isReady: () => sync.isReady,
+  };
+  const backups = openBackups(parts, settings.identity);
+  const upgrades = await openUpgrades(parts);
+  const notifications = openNotifications(parts);
+  const rotation = openRotation({ ...parts, certificate });
+  const [logins, teams] = [openLogins(parts), openTeams(parts)];
+  const features = [backups, upgrades, notifications, rotation, logins, teams];
 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
-  const backupSettings = parseBackupFlags(config.flags.member ?? []);
-  if (!backupSettings.ok) throw new StartError(`${program}: ${backupSettings.error}`);
-  const currentBackupSettings = (): BackupSettings => {
-    const current = parseBackupFlags(settings.identity.config.flags.member ?? []);
-    return current.ok ? current.value : backupSettings.value;
-  };
-  const backups = master && scheduleBackups(master, currentBackupSettings, () => sync.isReady);
-  cleanup.add(() => backups?.close());
-  const uploads =
-    master &&
-    scheduleUploads(master, currentBackupSettings, () =>
-      repositoryOf(catalog, master.keys, valuesOfFlags(catalog, settings.identity.config.flags)),
-    );
-  cleanup.add(() => uploads?.close());
-
-  const upgrades = await openUpgrades(identity, replica, master && { ...master, catalog }, log);
-  cleanup.add(() => upgrades.loops.stop());
-  const notifications = openNotifications(identity, replica, master ? { ...master, catalog } : link, log);
-  cleanup.add(() => notifications.stop());
-
-  const rotation = openRotation({ identity, replica, link, certificate, daemons, log }, master);
-  cleanup.add(() => rotation.loops.stop());
-
   const containers = new ContainerNetwork(settings.identity.config);
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => {
@@ -174,16 +161,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...warnings,
         ...(lossRecovery?.warnings() ?? []),
         ...repairedFileWarnings(layout),
-        ...(runner.warnings?.() ?? []),
-        ...sync.warnings(),
-        ...settings.warnings(),
-        ...upgrades.loops.warnings(),
-        ...rotation.loops.warnings(),
-        ...notifications.loops.warnings(),
-        ...containers.warnings(),
-        ...network.warnings(),
-        ...(backups?.warnings() ?? []),
-        ...(uploads?.warnings() ?? []),
+        ...[runner, loops, settings, containers, network, ...features].flatMap((part) => part.warnings?.() ?? []),
       ],
       nowMs: Date.now(),
     };
@@ -202,12 +180,11 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     isAgent: !master,
     hinters: new Set<string>(),
   });
-  const { notifier } = notifications;
-  if (master && notifier) {
+  if (master) {
     const context = {
       ...master,
       authenticate: api.authenticate.bind(api),
-      stopping: sync.signal,
+      stopping: loops.signal,
       polls: new Map<string, AbortController>(),
       enqueue: serialQueue(),
       daemons,
@@ -216,26 +193,23 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     };
     api.serveMaster({
       ...local,
-      ...bindRoutes(
-        { ...addressRoutes, ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes },
-        context,
-      ),
-      ...bindRoutes(upgradeRoutes, { ...context, packages: upgrades.packages }),
-      ...bindRoutes(notificationRoutes, { ...context, notifier, waiting: new Set<string>() }),
-      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...frameworkRoutes, ...teamRoutes }, context),
-      ...bindRoutes({ ...sessionRoutes, ...tokenRoutes, ...rotationRoutes }, context),
+      ...bindRoutes({ ...addressRoutes, ...machineRoutes, ...removalRoutes, ...statusRoutes, ...settingsRoutes }, context),
+      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...frameworkRoutes }, context),
+      ...backups.routes(context),
+      ...upgrades.routes(context),
+      ...notifications.routes(context),
+      ...rotation.routes(context),
+      ...logins.routes(context),
+      ...teams.routes(context),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());
   // Closing the store ends the requests that the loops are waiting for.
-  cleanup.add(
-    async () => void (await Promise.all([sync.stop(), upgrades.loops.stop(), rotation.loops.stop(), master?.store.close()])),
-  );
-  cleanup.add(() => notifications.stop()); // A delivery in progress is recorded first.
+  cleanup.add(async () => void (await Promise.all([loops.stop(), notifications.settled().then(() => master?.store.close())])));
 
   const retire = async (): Promise<Failure> => {
-    const message = await retireMachine({ identity: settings.identity, link, sync, daemons, runner });
+    const message = await retireMachine({ identity: settings.identity, link, loops, sync, daemons, runner });
     await network.device.remove();
     await server.close(settleTimeoutMs); // The request that removed this machine may still be in progress.
     return { message, reason: message, exitStatus: 0 };

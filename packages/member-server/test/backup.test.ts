@@ -14,6 +14,7 @@ import { applySeed, seedFromBackup } from "../src/backup/seed.ts";
 import { readClusterKeys, required } from "../src/machine/machine-files.ts";
 import { backupCluster, keys, user } from "./backup-cluster.ts";
 import { withFakeZooKeeper } from "./test-cluster.ts";
+import { Loops } from "../src/loops.ts";
 
 type Cluster = Awaited<ReturnType<typeof backupCluster>>;
 const passphrase = "correct horse";
@@ -148,13 +149,14 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
   // The machine is ready at the second check, so the third one reports the failure.
   const warningCounts: number[] = [];
   const isReady = (): boolean => warningCounts.push(scheduled.warnings().length) === 2;
-  const scheduled = scheduleBackups(lost.context, () => ({ intervalMs: 200, recent: 1, days: 0 }), isReady);
-  onTestFinished(() => scheduled.close());
+  const loops = new Loops(lost.context.log);
+  const scheduled = scheduleBackups(lost.context, loops, () => ({ intervalMs: 200, recent: 1, days: 0 }), isReady);
+  onTestFinished(() => loops.stop());
   await vi.waitFor(() => expect(scheduled.warnings()).toMatchObject([{ code: "backupFailed" }]));
   expect(warningCounts).toEqual([0, 0]);
   rmSync(layout.backups);
   await vi.waitFor(() => expect(scheduled.warnings()).toEqual([]));
-  scheduled.close();
+  await loops.stop();
   const archive = await vi.waitFor(() =>
     readFileSync(join(layout.backups, readdirSync(layout.backups).find((name) => name.endsWith(".backup")) ?? "")),
   );

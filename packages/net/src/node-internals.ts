@@ -127,15 +127,22 @@ export function tuneV8(flag: TuningFlag): void {
   setFlagsFromString(flag);
 }
 
-let collect: ((options: { readonly type: "minor" }) => void) | undefined;
+type Collect = (options: Readonly<Record<string, string>>) => void;
+let collect: Collect | undefined;
+
+function collector(): Collect {
+  if (!collect) setFlagsFromString("--expose-gc");
+  return (collect ??= (runInNewContext("globalThis.gc") as Collect | undefined) ?? ((): void => {}));
+}
 
 /** Fallback: V8 collects the garbage later. */
 export function collectYoungGarbage(): void {
-  if (!collect) {
-    setFlagsFromString("--expose-gc");
-    collect = (runInNewContext("globalThis.gc") as typeof collect) ?? ((): void => {});
-  }
-  collect({ type: "minor" });
+  collector()({ type: "minor" });
+}
+
+/** Returns all free pages of the heap to the system. Fallback, before Node.js 22: an ordinary full collection. */
+export function compactHeap(): void {
+  collector()({ type: "major", execution: "sync", flavor: "last-resort" });
 }
 
 /**

@@ -104,3 +104,4 @@ export { readTokenUses, tokenUsesSuffix } from "./audit/token-uses.ts";
 export { type HostFacts, hostFactsVariable, readFirewallRules } from "./host/host-facts.ts";
 export { SshPorts } from "./host/ssh-ports.ts";
 export { type LineSource, parseLogQuery, searchAgent, type SearchContext, sendLogLines } from "./http/log-search.ts";
+export { minAgeMs, settledSignature } from "./storage/settled-signature.ts";

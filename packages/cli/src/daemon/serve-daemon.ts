@@ -11,6 +11,7 @@ import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { ignoreHangup, ignoreOutputErrors } from "./ignore-terminal-loss.ts";
 import { writeErr } from "../terminal/print.ts";
+import { shrinkWhenIdle } from "./shrink-when-idle.ts";
 
 /** The result of reading a daemon's flags from settings files. */
 export interface ReadBefore {
@@ -45,6 +46,7 @@ export async function serveDaemon<Table extends FlagTable>(
     process.on("SIGUSR1", () => leave());
     const daemon = await program.start(flags, log);
     if (daemon.leave) leave = () => daemon.leave?.();
+    shrinkWhenIdle();
     await serve(daemon, log);
   } catch (error) {
     if (!(error instanceof StartError)) throw error;

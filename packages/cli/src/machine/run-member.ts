@@ -6,6 +6,7 @@ import { logUncaughtErrors, meansMachineShutdown, openLog, stopInTime } from "@m
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { CommandError } from "../report.ts";
+import { shrinkWhenIdle } from "../daemon/shrink-when-idle.ts";
 
 /** Longer than the time in which the daemons, and then ZooKeeper, are stopped or killed. */
 const stopTimeoutMs = 40_000;
@@ -36,6 +37,7 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   const reserve = new DiskReserve(`${layout.run}/disk-reserve`, log);
   await reserve.start();
   const member = await startMember({ dir: layout.dir, log, daemons: services });
+  shrinkWhenIdle();
   announce().catch((error: Error) => log.error(error.message));
   const failure = await Promise.race([signal.then(() => undefined), member.failed, supervisor.restartRequested]);
   // Of the commands that hold this lock, only `leave` stops the daemon, and it kills the tasks next.

@@ -108,7 +108,20 @@ export class ImageGc {
 
   /** Removes all unused images except the excluded ones. @throws EngineError */
   prune(excludedImages: readonly string[]): Promise<void> {
-    return this.#run(excludedImages, Infinity, () => Promise.resolve(true));
+    return this.#run(
+      excludedImages,
+      () => true,
+      () => Promise.resolve(true),
+    );
+  }
+
+  /** Removes an image with its exited containers, unless it is in use. @throws EngineError */
+  discard(imageId: string): Promise<void> {
+    return this.#run(
+      [],
+      ({ id }) => id === imageId,
+      () => Promise.resolve(true),
+    );
   }
 
   /** Removes images until the disk has the configured headroom. Never rejects. */
@@ -116,7 +129,11 @@ export class ImageGc {
     if (this.#isChecking) return;
     this.#isChecking = true;
     try {
-      await this.#run([], nowMs - minIdleMs, () => this.#isShort());
+      await this.#run(
+        [],
+        ({ launchedMs }) => launchedMs <= nowMs - minIdleMs,
+        () => this.#isShort(),
+      );
     } catch (error) {
       this.#warn(`Cannot remove unused images: ${errorMessage(error)}`);
     } finally {
@@ -124,9 +141,13 @@ export class ImageGc {
     }
   }
 
-  #run(excludedImages: readonly string[], launchedBeforeMs: number, isNeeded: () => Promise<boolean>): Promise<void> {
+  #run(
+    excludedImages: readonly string[],
+    isCandidate: (image: PulledImage) => boolean,
+    isNeeded: () => Promise<boolean>,
+  ): Promise<void> {
     const run = this.#lastRun.then(async () => {
-      const candidates = this.#pulled.list().filter(({ launchedMs }) => launchedMs <= launchedBeforeMs);
+      const candidates = this.#pulled.list().filter(isCandidate);
       if (candidates.length === 0) return;
       const listed = await this.#list();
       const present = new Set(listed.map(({ Id }) => Id));

@@ -70,13 +70,16 @@ export class ImageLoader {
     return loaded.ok ? ok(tag) : loaded;
   }
 
-  /** The engine refuses to remove an image that still has a container. */
+  /** Removes the images that have left the cluster's store. The engine refuses if one still has a container. */
   async collect(): Promise<void> {
-    for (const tag of (await this.#list()).flatMap(({ RepoTags }) => RepoTags ?? [])) {
+    const tagged = (await this.#list()).flatMap((image) => image.RepoTags?.map((tag) => ({ image, tag })) ?? []);
+    for (const { image, tag } of tagged) {
       const { name = "", tag: id = "" } = parseStoredImage(tag) ?? {};
       if (!/^[0-9a-f]{64}$/.test(id)) continue;
       const found = await this.#source.manifest({ name, id }, undefined, this.#closing.signal);
-      if (!found.ok && found.error.isRemoved) await this.#remove(tag);
+      if (found.ok || !found.error.isRemoved) continue;
+      if (image.RepoTags?.length === 1) await this.#gc?.discard(image.Id);
+      await this.#remove(tag);
     }
   }
 

@@ -21,6 +21,7 @@ export interface ResolverMountsOptions {
   readonly resolverDir: string;
   /** Moves the launch helper. `wrapper` is shell code that takes a command as arguments, and runs it in the new namespace. */
   readonly moveHelper: (wrapper: string) => void;
+  readonly hasTasks: () => boolean;
   /** Returns the pids of the launch helper and of all running supervisors. */
   readonly pids: () => readonly number[];
   readonly log: (message: string) => void;
@@ -104,6 +105,8 @@ export class ResolverMounts {
   }
 
   async #repair(): Promise<void> {
+    // `beforeLaunch` takes care of the helper.
+    if (!this.#options.hasTasks()) return;
     const mounts = this.#mounts();
     const state = identify(mounts);
     if (state === this.#repairedState || this.#isRepairing) return;

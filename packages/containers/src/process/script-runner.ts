@@ -96,7 +96,13 @@ export class ScriptRunner {
     const { resolverDir, log } = options;
     if (resolverDir === undefined) return;
     const pids = (): readonly number[] => [this.#helper.pid ?? 0, ...this.supervisorPids()].filter((pid) => pid > 0);
-    this.resolver = new ResolverMounts({ resolverDir, log, pids, moveHelper: (wrapper) => this.#helper.reexecute(wrapper) });
+    this.resolver = new ResolverMounts({
+      resolverDir,
+      log,
+      pids,
+      hasTasks: () => pids().some((pid) => pid !== this.#helper.pid),
+      moveHelper: (wrapper) => this.#helper.reexecute(wrapper),
+    });
   }
 
   get eventPipe(): string {

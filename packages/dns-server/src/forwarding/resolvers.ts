@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { parseResolvConf } from "@mesolite/base";
+import { settledSignature } from "@mesolite/service";
 
 export interface Resolver {
   readonly address: string;
@@ -23,6 +24,7 @@ export function parseResolver(text: string): Resolver | undefined {
 export class SystemResolvers {
   current: readonly Resolver[] = [];
   readonly #path: string;
+  #signature: string | undefined;
   #text: string | undefined;
 
   constructor(path: string) {
@@ -31,7 +33,13 @@ export class SystemResolvers {
 
   /** Reads the file again. The last list stays in effect while the file is missing. */
   async refresh(): Promise<void> {
-    const text = await readFile(this.#path, "utf8").catch(() => this.#text ?? "");
+    const signature = settledSignature([this.#path]);
+    if (signature !== undefined && signature === this.#signature) return;
+    this.#signature = signature;
+    const text = await readFile(this.#path, "utf8").catch(({ code }: NodeJS.ErrnoException) => {
+      if (code !== "ENOENT") this.#signature = undefined;
+      return this.#text ?? "";
+    });
     if (text === this.#text) return;
     this.#text = text;
     const { nameservers } = parseResolvConf(text);

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { endianness } from "node:os";
 import { formatIpv4, type Ipv4Range, isLoopback, parseRange, rangeContains } from "@mesolite/base";
+import { KernelChanges } from "@mesolite/host-network";
 import { containerBridge } from "@mesolite/host-network/vips";
 import { type ClusterTask, type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
 import { listInterfaces } from "../transport/configured-listeners.ts";
@@ -11,8 +12,16 @@ export interface BridgeListing {
   readonly ownAddresses: readonly string[];
 }
 
-/** Reads the routes, because Node omits a bridge without containers from its list of interfaces. */
+const routeChanges = new KernelChanges("routes");
+let listing: BridgeListing | undefined;
+
 export function readBridges(): BridgeListing {
+  if (routeChanges.take() || !listing) listing = listBridges();
+  return listing;
+}
+
+/** Reads the routes, because Node omits a bridge without containers from its list of interfaces. */
+function listBridges(): BridgeListing {
   const numberOf = (hex: string): number => Buffer.from(hex, "hex")[`readUInt32${endianness()}`]();
   const subnets = [...readRouteTable().matchAll(/^(\S+)\t(\w{8})\t0{8}(?:\t\S+){4}\t(\w{8})/gm)].flatMap(
     ([, device = "", first = "", mask = ""]) =>

@@ -1,7 +1,9 @@
 import type { MarathonEvent } from "@mesolite/marathon";
-import { fetchText } from "@mesolite/net";
+import { openUrl, readResponseText } from "@mesolite/net";
 
 const timeoutMs = 3_000;
+/** How long the master holds a request while no agent is missing. Mesolite 0.4.0 responds at once. */
+const heldMs = 20_000;
 /**
  * How long a master is not polled after it rejected the request or did not understand it. Apache Mesos ignores `view=missing`, and
  * returns all agents.
@@ -32,6 +34,7 @@ export class MissingAgentsWatch {
   readonly #pollIntervalMs: number;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
+  #request: { readonly url: string; readonly abort: AbortController } | undefined;
   #reported = JSON.stringify(none);
   #unsupported: { readonly url: string; readonly untilMs: number } | undefined;
 
@@ -41,33 +44,41 @@ export class MissingAgentsWatch {
   }
 
   start(): void {
-    if (!this.#isStopped) this.#timer = setTimeout(() => void this.#poll(), this.#pollIntervalMs).unref();
+    if (!this.#isStopped) this.#timer = setInterval(() => void this.#poll(), this.#pollIntervalMs).unref();
   }
 
   stop(): void {
     this.#isStopped = true;
-    clearTimeout(this.#timer);
+    clearInterval(this.#timer);
+    this.#request?.abort.abort();
   }
 
   async #poll(): Promise<void> {
     const url = this.#parts.masterUrl();
+    if (url === this.#request?.url) return;
+    this.#request?.abort.abort();
+    const request = (this.#request = url === undefined ? undefined : { url, abort: new AbortController() });
+    if (!request) return;
     // A failure is not logged, because the scheduler connection already reports a master that does not respond.
-    const listed = url === undefined ? undefined : await this.#list(url).catch(() => undefined);
+    const listed = await this.#list(request.url, request.abort.signal).catch(() => undefined);
+    if (request.abort.signal.aborted) return;
+    this.#request = undefined;
     const text = JSON.stringify(listed);
-    if (listed && text !== this.#reported && !this.#isStopped) {
-      this.#reported = text;
-      this.#parts.feed(listed);
-    }
-    this.start();
+    if (!listed || text === this.#reported) return;
+    this.#reported = text;
+    this.#parts.feed(listed);
   }
 
-  async #list(url: string): Promise<Listed | undefined> {
+  async #list(url: string, signal: AbortSignal): Promise<Listed | undefined> {
     if (this.#unsupported?.url === url && performance.now() < this.#unsupported.untilMs) return none;
     const { authorization } = this.#parts;
-    const { status, text } = await fetchText(`${url}/slaves?view=missing`, {
-      deadlineMs: timeoutMs,
+    const waits = this.#reported === JSON.stringify(none);
+    const response = await openUrl(`${url}/slaves?view=missing${waits ? "&wait=missing" : ""}`, {
+      signal,
+      silenceMs: timeoutMs + (waits ? heldMs : 0),
       authorization: authorization?.(),
     });
+    const [status = 0, text] = [response.statusCode, await readResponseText(response)];
     if (status !== 200 && (status < 400 || status >= 500)) return undefined;
     // The full list of a large cluster is not parsed, because that would block the event loop.
     const isSupported = status === 200 && text.startsWith('{"missing_agents":');

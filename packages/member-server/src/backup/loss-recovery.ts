@@ -54,6 +54,11 @@ export class LossRecovery {
     return this.#warning === undefined ? [] : [{ code, text: this.#warning }];
   }
 
+  /** False while `recordFrameworkId` needs another attempt. */
+  get hasFrameworkId(): boolean {
+    return this.#nextIdRequestMs > 0;
+  }
+
   async hasLoss(): Promise<boolean> {
     return (await this.#ensemble.data.loss()) !== undefined;
   }

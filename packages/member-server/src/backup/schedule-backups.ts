@@ -1,16 +1,14 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { MemberContext } from "../member-context.ts";
 import type { BackupSettings } from "../settings/backup-flags.ts";
 import { listBackups, saveBackup } from "./saved-backups.ts";
 import { takeSnapshot } from "./stores.ts";
+import { abandonable, type Loops } from "../loops.ts";
 
 export interface BackupSchedule {
   /** Reports the failure of the last attempt, if it failed. */
   warnings(): readonly ClusterWarning[];
-  /** Stops the schedule. A backup in progress is not awaited, because its file appears only when it is complete. */
-  close(): void;
 }
 
 /** How often the schedule is checked. This is also the delay of the first backup, and of the retry after a failure. */
@@ -24,9 +22,13 @@ const reservedBytes = 256 * 2 ** 20;
  * @param settings returns the current settings
  * @param isReady whether the machine has started its daemons. Failures are expected until one check after that
  */
-export function scheduleBackups(context: MemberContext, settings: () => BackupSettings, isReady: () => boolean): BackupSchedule {
+export function scheduleBackups(
+  context: MemberContext,
+  loops: Loops,
+  settings: () => BackupSettings,
+  isReady: () => boolean,
+): BackupSchedule {
   const { layout, log } = context;
-  const stopped = new AbortController();
   let failure: string | undefined;
 
   async function backUpIfDue(): Promise<void> {
@@ -39,31 +41,28 @@ export function scheduleBackups(context: MemberContext, settings: () => BackupSe
     const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && createdAtMs > sinceMs;
     if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
     const snapshot = await takeSnapshot(context, Math.min(intervalMs / 2, maxDelayMs));
-    if (stopped.signal.aborted) return;
+    if (loops.signal.aborted) return;
     log.info(`Saved the backup ${await saveBackup(context, snapshot, "scheduled", { ...retention, reservedBytes })}`);
   }
 
-  async function run(): Promise<void> {
-    const delayMs = (): number => Math.max(100, Math.min(settings().intervalMs || Infinity, checkIntervalMs));
-    let wasReady = false;
-    while (await sleep(delayMs(), true, { signal: stopped.signal, ref: false }).catch(() => false)) {
-      const isStarting = !wasReady;
-      wasReady ||= isReady();
-      try {
-        await backUpIfDue();
-        failure = undefined;
-      } catch (error) {
-        if (isStarting) continue;
-        const text = `The scheduled backup to ${layout.backups} failed, and is being retried: ${errorMessage(error)}`;
-        if (text !== failure) log.warn(text);
-        failure = text;
-      }
+  const delayMs = (): number => Math.max(100, Math.min(settings().intervalMs || Infinity, checkIntervalMs));
+  let [isFirst, wasReady] = [true, false];
+  async function check(): Promise<void> {
+    if (isFirst) return void (isFirst = false);
+    const isStarting = !wasReady;
+    wasReady ||= isReady();
+    try {
+      await backUpIfDue();
+      failure = undefined;
+    } catch (error) {
+      if (isStarting) return;
+      const text = `The scheduled backup to ${layout.backups} failed, and is being retried: ${errorMessage(error)}`;
+      if (text !== failure) log.warn(text);
+      failure = text;
     }
   }
 
-  void run();
-  return {
-    warnings: () => (failure === undefined ? [] : [{ code: "backupFailed", text: failure }]),
-    close: () => stopped.abort(),
-  };
+  // The file of a backup appears only when it is complete.
+  loops.start("save a backup", delayMs, abandonable(check));
+  return { warnings: () => (failure === undefined ? [] : [{ code: "backupFailed", text: failure }]) };
 }

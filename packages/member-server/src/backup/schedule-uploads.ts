@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, Infer, MachineReport, volumeBackupListSchema } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { MarathonClient } from "@mesolite/client";
@@ -9,8 +8,11 @@ import type { BackupSettings } from "../settings/backup-flags.ts";
 import { uploadBackup } from "./repository-backups.ts";
 import type { BackupSchedule } from "./schedule-backups.ts";
 import { takeSnapshot } from "./stores.ts";
+import { abandonable, type Loops } from "../loops.ts";
 
-const checkIntervalMs = 1_000;
+const checkIntervalMs = 2_000;
+/** How often Marathon is asked whether it leads and has new backups, unless it requests an upload. */
+const askIntervalMs = 20_000;
 const retryDelayMs = 20_000;
 /** A round of scheduled volume backups leads to few backups of the cluster. */
 const minIntervalMs = 600_000;
@@ -42,12 +44,12 @@ export function resticWarnings(machines: readonly { name: string; report?: Machi
  */
 export function scheduleUploads(
   context: MemberContext,
+  loops: Loops,
   settings: () => BackupSettings,
   repositoryOf: () => RepositorySettings | undefined,
 ): BackupSchedule {
   const { config, keys, layout, log } = context;
-  const stopped = new AbortController();
-  const { signal } = stopped;
+  const { signal } = loops;
   const requests = new ClusterBackupRequests(layout.workDir("marathon"));
   let last:
     | {
@@ -57,25 +59,30 @@ export function scheduleUploads(
         readonly volumes: string | undefined;
       }
     | undefined;
+  let quiet: { readonly access: string; readonly untilMs: number } | undefined;
   let failure: { readonly text: string | undefined; readonly sinceMs: number } | undefined;
 
   async function uploadIfDue(): Promise<void> {
     const { intervalMs, ...retention } = settings();
     const repository = intervalMs === 0 ? undefined : repositoryOf();
-    if (!repository) return requests.disable();
+    const access = JSON.stringify(repository ?? null);
+    const isQuiet = quiet?.access === access && performance.now() < quiet.untilMs;
+    const rest = (): void => void (quiet = { access, untilMs: performance.now() + Math.min(intervalMs, askIntervalMs) });
+    if (!repository) return isQuiet ? undefined : requests.disable().then(rest);
     const requested = await requests.accept();
+    if (isQuiet && requested.length === 0) return;
     const leading = await context
       .marathon()
       .leader({ signal })
       .catch(() => undefined);
-    if (leading?.leader !== hostAndPort(config.ip, config.ports.marathon)) return;
+    if (leading?.leader !== hostAndPort(config.ip, config.ports.marathon)) return leading && rest();
     const list = await latestVolumeBackup(context.marathon(), signal).catch(() => undefined);
     if (!list?.readAt || list.problem !== undefined) return; // Marathon creates the repository, and reports its problems.
-    const [access, atMs, newest] = [JSON.stringify(repository), performance.now(), list.backups[0]];
+    const [atMs, newest] = [performance.now(), list.backups[0]];
     if (last?.access !== access) last = undefined;
     const volumes = newest?.id.slice(0, 8);
     const delayMs = volumes === last?.volumes ? intervalMs : Math.min(intervalMs, minIntervalMs);
-    if (last && atMs - last.atMs < delayMs && requested.length === 0) return;
+    if (last && atMs - last.atMs < delayMs && requested.length === 0) return rest();
     const opened = last?.opened ?? { ...repository, ...(await openRepository(repository, { signal, mayCreate: false })) };
     await uploadBackup(opened, keys, await takeSnapshot(context), { ...retention, signal });
     log.info(`Saved a backup of the cluster in ${repository.location}`);
@@ -83,26 +90,23 @@ export function scheduleUploads(
     await requests.complete(requested);
   }
 
-  async function run(): Promise<void> {
-    while (await sleep(failure ? retryDelayMs : checkIntervalMs, true, { signal, ref: false }).catch(() => false)) {
-      try {
-        await uploadIfDue();
-        failure = undefined;
-      } catch (error) {
-        const sinceMs = failure?.sinceMs ?? performance.now();
-        const isBrief = error instanceof ResticError && error.isRetryable && performance.now() - sinceMs < maxLockedMs;
-        const text = isBrief
-          ? undefined
-          : `The backup of the cluster to the repository failed, and is being retried: ${errorMessage(error)}`;
-        if (text !== undefined && text !== failure?.text && !signal.aborted) log.warn(text);
-        failure = { text, sinceMs };
-      }
+  async function check(): Promise<void> {
+    try {
+      await uploadIfDue();
+      failure = undefined;
+    } catch (error) {
+      const sinceMs = failure?.sinceMs ?? performance.now();
+      const isBrief = error instanceof ResticError && error.isRetryable && performance.now() - sinceMs < maxLockedMs;
+      const text = isBrief
+        ? undefined
+        : `The backup of the cluster to the repository failed, and is being retried: ${errorMessage(error)}`;
+      if (text !== undefined && text !== failure?.text && !signal.aborted) log.warn(text);
+      failure = { text, sinceMs };
     }
   }
 
-  void run();
+  loops.start("upload a backup", () => (failure ? retryDelayMs : checkIntervalMs), abandonable(check));
   return {
     warnings: () => (failure?.text === undefined ? [] : [{ code: "backupFailed", text: failure.text }]),
-    close: () => stopped.abort(),
   };
 }

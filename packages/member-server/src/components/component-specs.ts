@@ -27,6 +27,9 @@ interface Machine {
   readonly config: MachineConfig;
 }
 
+/** glibc otherwise keeps what each of V8's threads has freed, and ever larger blocks. bin/mesolite sets the same for the member daemon. */
+export const mallocVariables = { MALLOC_ARENA_MAX: "1", MALLOC_MMAP_THRESHOLD_: "262144", MALLOC_TRIM_THRESHOLD_: "1048576" };
+
 /** Flag values by name. An undefined value leaves the daemon's default. */
 type Settings = Readonly<Record<string, string | number | true | undefined>>;
 
@@ -43,8 +46,7 @@ export function componentSpecs(machine: Machine, isPublic = false): ComponentSpe
     ...((name === "proxy" || name === "dns") && { handsOverPorts: true }),
     env: {
       ...heapVariables(name),
-      // glibc otherwise keeps the memory that each of V8's compiler threads has freed. The busier daemons avoid the shared lock.
-      ...((name === "agent" || name === "dns") && { MALLOC_ARENA_MAX: "1" }),
+      ...mallocVariables,
       ...(name === "agent" && adoptedAgent(layout) && { [adopterVariable]: "true" }),
       ...tlsVariables(layout, name),
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),

@@ -1,18 +1,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { TLSSocket } from "node:tls";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
 import { daemons } from "@mesolite/base/daemons";
 import { KernelChanges } from "@mesolite/host-network";
 import { ConnectionPool } from "@mesolite/net";
-import type { Log } from "@mesolite/runtime";
 import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
 import { stopOrder } from "../components/runner.ts";
 import { trusting } from "../machine/cluster-transport.ts";
 import type { Identity } from "../machine/identity.ts";
 import { listenersOf } from "../components/ports.ts";
-import { Loops } from "../loops.ts";
+import type { Loops } from "../loops.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import { parseServerState } from "../zookeeper/server-mode.ts";
 import { DaemonHistory } from "./daemon-history.ts";
@@ -56,12 +56,12 @@ export class HealthMonitor {
   #partWarnings: readonly ClusterWarning[] = [];
 
   /** @param components returns the supervisor's view of the daemons */
-  constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log, zookeeper?: ManagedZooKeeper) {
+  constructor(machine: Machine, components: () => readonly ComponentStatus[], loops: Loops, zookeeper?: ManagedZooKeeper) {
     this.#zookeeper = zookeeper;
     this.#machine = machine;
     this.#components = components;
     this.#secureContext = trusting(() => machine.access.ca);
-    this.#loops = new Loops(log);
+    this.#loops = loops;
     const pauseMs = (history: DaemonHistory | undefined): number => (history?.isResponding ? intervalMs : retryIntervalMs);
     const { role } = machine.config;
     for (const name of stopOrder.filter((one) => role === "master" || (one !== "zookeeper" && daemons[one].runsOn === "all")))
@@ -111,8 +111,8 @@ export class HealthMonitor {
     this.#histories.delete(name);
   }
 
-  async close(): Promise<void> {
-    await this.#loops.stop();
+  /** Call it after the loops have stopped. */
+  close(): void {
     for (const { pool } of this.#connections.values()) pool.destroy();
   }
 
@@ -198,7 +198,7 @@ export class HealthMonitor {
     const sentMs = performance.now();
     const connection = this.#connections.get(name) ?? new KeptConnection();
     this.#connections.set(name, connection);
-    const isKept = connection.keepUnlessDue(history.isResponding);
+    const isKept = connection.keepUnlessDue(history.isResponding, target.secureContext);
     const known = isKept && name === "zookeeper" ? await this.#zookeeper?.session.read() : undefined;
     const result: ProbeResult = known
       ? { kind: "responded", body: "" }
@@ -245,10 +245,16 @@ class KeptConnection {
   pool = new ConnectionPool();
   readonly #firewall = new KernelChanges("iptables");
   #openedMs = -Infinity;
+  #trusted: ProbeTarget["secureContext"];
+  #expiresAtMs: number | undefined;
 
-  /** Closes the connection after a failure, a change of the firewall, or a minute. @returns whether it stays */
-  keepUnlessDue(hasWorked: boolean): boolean {
-    if (!this.#firewall.take() && hasWorked && performance.now() - this.#openedMs < maxConnectionAgeMs) return true;
+  /** Closes the connection after a failure, a change of the firewall or the CA, the end of its certificate, or a minute. @returns whether it stays */
+  keepUnlessDue(hasWorked: boolean, trusted: ProbeTarget["secureContext"]): boolean {
+    const [socket] = Object.values(this.pool.freeSockets).flat();
+    if (socket instanceof TLSSocket) this.#expiresAtMs ??= Date.parse(socket.getPeerCertificate().valid_to);
+    const isValid = trusted === this.#trusted && Date.now() < (this.#expiresAtMs ?? Infinity);
+    if (!this.#firewall.take() && hasWorked && isValid && performance.now() - this.#openedMs < maxConnectionAgeMs) return true;
+    [this.#trusted, this.#expiresAtMs] = [trusted, undefined];
     this.pool.destroy();
     [this.pool, this.#openedMs] = [new ConnectionPool(), performance.now()];
     return false;

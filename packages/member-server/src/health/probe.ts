@@ -73,7 +73,13 @@ export function probe(target: ProbeTarget, signal: AbortSignal, lingers = false)
       sent.write("srvr");
       return read(sent);
     }
-    sent.on("response", (response) => (retiringHeader in response.headers ? finish({ kind: "closed" }) : read(response)));
+    sent.on("response", (response) => {
+      // A server that is out of descriptors ends its connections. Only a new one shows whether it still accepts clients.
+      if (sent.reusedSocket && response.headers.connection === "close")
+        resolve(probe({ ...target, pool: undefined }, signal, lingers));
+      if (retiringHeader in response.headers) finish({ kind: "closed" });
+      else read(response);
+    });
     sent.on("error", (error) => {
       if (!isFinished && hadStaleConnection(sent, error)) resolve(probe(target, signal, lingers));
       fail(error);

@@ -31,7 +31,7 @@ import { decodeValue } from "../settings/encrypted-values.ts";
 import type { SettingsContext } from "../settings/survey-settings.ts";
 import type { LoginSetting } from "./sso-provider.ts";
 
-interface SessionContext extends SettingsContext {
+export interface SessionContext extends SettingsContext {
   readonly audit: AuditLog;
   authenticate(request: HttpRequest): Caller;
 }

@@ -9,7 +9,7 @@ import { awaitReload } from "../http/await-reload.ts";
 import { type Caller, chosenTeam, readJsonBody, type Routes } from "../http/route.ts";
 import { verifiersOf } from "../machine/passwords.ts";
 import type { MasterContext } from "../masters/open-master.ts";
-import { collectTokenUses } from "../sync/collect-token-uses.ts";
+import { collectTokenUses } from "./collect-token-uses.ts";
 
 const defaultLifetimeSeconds = 90 * 86_400;
 

@@ -1,5 +1,5 @@
 import { lstat } from "node:fs/promises";
-import { minAgeMs } from "./settled-signature.ts";
+import { minAgeMs } from "@mesolite/service";
 
 /** The member daemon polls about 25 files. Larger files are always read, and one file too many empties the cache. */
 const maxFiles = 64;

@@ -1,10 +1,17 @@
 /** HTTPS requests to the machines of a cluster. They depend only on the cluster's CA, and not on the process's TLS settings. */
 import { X509Certificate } from "node:crypto";
-import type { IncomingMessage } from "node:http";
-import { Agent, request, type RequestOptions } from "node:https";
-import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
+import { type IncomingMessage, request, type RequestOptions } from "node:http";
+import { isIP } from "node:net";
+import {
+  checkServerIdentity,
+  connect,
+  type ConnectionOptions,
+  createSecureContext,
+  type PeerCertificate,
+  type SecureContext,
+} from "node:tls";
 import { clusterApiPath, type Transport } from "@mesolite/client";
-import { hadStaleConnection, masterUnit } from "@mesolite/net";
+import { bareHost, ConnectionPool, hadStaleConnection, masterUnit } from "@mesolite/net";
 
 export interface ClusterTransportOptions {
   /** The only trusted CAs, in PEM format. A transport that may outlive a key rotation needs a function. */
@@ -14,12 +21,10 @@ export interface ClusterTransportOptions {
   readonly maxResponseBytes?: number;
   /** The source address of the connections. */
   readonly localAddress?: string;
-  /** Keeps the connections of all requests open, and not only those of reads. It must not be shared with a transport that has other options. */
-  readonly agent?: Agent;
 }
 
 export function clusterTransport(options: ClusterTransportOptions): Transport {
-  const { ca, allowsAgents = false, localAddress, agent } = options;
+  const { ca, allowsAgents = false, localAddress } = options;
   const check = (host: string, certificate: PeerCertificate): Error | undefined =>
     checkServerIdentity(host, certificate) ??
     (allowsAgents || certificate.subject.OU === masterUnit
@@ -27,9 +32,9 @@ export function clusterTransport(options: ClusterTransportOptions): Transport {
       : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
   return async ({ method, url, headers, body, signal, isRepeatable = false, onAccepted }) => {
     const { secureContext, pools } = trustOf(typeof ca === "string" ? ca : ca());
-    const pool = agent ?? (isRepeatable && pools[allowsAgents ? "any" : "masters"]);
+    const agent = isRepeatable ? pools[allowsAgents ? "any" : "masters"] : undefined;
     const tls = { localAddress, secureContext, rejectUnauthorized: true, checkServerIdentity: check };
-    const response = await send(url, { ...tls, agent: pool, isRepeatable, method, headers, signal }, body, onAccepted);
+    const response = await send(url, tls, { agent, localAddress, method, headers, signal }, body, onAccepted);
     return {
       status: response.statusCode ?? 0,
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
@@ -45,16 +50,17 @@ export function trusting(currentCa: () => string): () => SecureContext {
 
 interface Trust {
   readonly secureContext: SecureContext;
-  readonly pools: Readonly<Record<"any" | "masters", Agent>>;
+  readonly pools: Readonly<Record<"any" | "masters", ConnectionPool>>;
 }
 
 /** By CA. Only a key rotation adds entries. */
 const trusts = new Map<string, Trust>();
-/** A resumed session would skip the check of the certificate. The servers close an idle connection after 30 s. */
-const newPool = (): Agent => new Agent({ keepAlive: true, maxFreeSockets: 4, maxCachedSessions: 0, timeout: 25_000 });
 
 function trustOf(ca: string): Trust {
-  const trust = trusts.get(ca) ?? { secureContext: createSecureContext({ ca }), pools: { any: newPool(), masters: newPool() } };
+  const trust = trusts.get(ca) ?? {
+    secureContext: createSecureContext({ ca }),
+    pools: { any: new ConnectionPool(), masters: new ConnectionPool() },
+  };
   trusts.set(ca, trust);
   return trust;
 }
@@ -75,8 +81,8 @@ const maxCaLength = 16 * 1024;
  * @returns exactly one certificate in PEM format, and the time on the server's clock, which is NaN if the server sent none
  */
 export async function fetchCa(url: string, timeoutMs = 5_000): Promise<{ readonly ca: string; readonly serverNowMs: number }> {
-  const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutMs) };
-  const response = await send(`${url}${clusterApiPath}/ca`, options);
+  const options = { signal: AbortSignal.timeout(timeoutMs) };
+  const response = await send(`${url}${clusterApiPath}/ca`, { rejectUnauthorized: false }, options);
   let text = "";
   for await (const chunk of response) {
     text += String(chunk);
@@ -92,19 +98,27 @@ export async function fetchCa(url: string, timeoutMs = 5_000): Promise<{ readonl
 
 function send(
   url: string,
-  options: RequestOptions & { readonly secureContext?: SecureContext; readonly isRepeatable?: boolean },
+  tls: ConnectionOptions,
+  options: RequestOptions,
   body?: string,
   onAccepted?: () => void,
 ): Promise<IncomingMessage> {
+  const { hostname, port, pathname, search } = new URL(url);
+  const address = { host: bareHost(hostname), port: Number(port) || 443 };
+  const servername = isIP(address.host) ? undefined : address.host;
+  const target = {
+    ...address,
+    path: pathname + search,
+    createConnection: () => connect({ ...tls, ...address, servername }).setNoDelay(),
+  };
   return new Promise((resolve, reject) => {
-    const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
+    const sent = request({ ...options, ...target }, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
     if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
-    // If a request is aborted just as its response ends, Node.js removes its own listener before the socket emits the error.
-    sent.once("socket", (socket) => sent.reusedSocket || socket.on("error", () => {}));
-    let mayRepeat = options.isRepeatable;
+    let mayRepeat = true;
     sent.once("response", () => (mayRepeat = false));
     sent.on("error", (error) => {
-      if (mayRepeat && hadStaleConnection(sent, error)) return resolve(send(url, { ...options, agent: false }, body, onAccepted));
+      if (mayRepeat && hadStaleConnection(sent, error))
+        return resolve(send(url, tls, { ...options, agent: undefined }, body, onAccepted));
       // The client recognizes a failed verification by this name, and then knows that it can retry a write on another server.
       const isUnverified = Boolean((sent.socket as { authorizationError?: unknown } | null)?.authorizationError);
       reject(isUnverified ? Object.assign(error, { name: "TlsProblem" }) : error);

@@ -1,8 +1,10 @@
 import { isRotating } from "@mesolite/membership";
-import { Loops } from "../loops.ts";
-import type { MasterContext } from "../masters/open-master.ts";
+import type { Feature, FeatureParts } from "../http/feature.ts";
+import { bindRoutes } from "../http/route.ts";
 import { KeyFollower, type KeyFollowerParts } from "./key-follower.ts";
 import { convertState, RotationDriver } from "./rotation-driver.ts";
+import { rotationRoutes } from "./rotation-routes.ts";
+import type { MasterContext } from "../masters/open-master.ts";
 
 const busyIntervalMs = 500;
 /** While a rotation waits for the operator, each step surveys all machines in vain. */
@@ -10,13 +12,12 @@ const blockedIntervalMs = 5_000;
 /** Events wake the loops. */
 const idleIntervalMs = 3_600_000;
 
-/** Starts the loop that changes this machine's keys, and on a master the one that advances a rotation. The caller stops them. */
+/** Starts the loop that changes this machine's keys, and on a master the one that advances a rotation. */
 export function openRotation(
-  parts: KeyFollowerParts,
-  master: MasterContext | undefined,
-): { follower: KeyFollower; loops: Loops } {
-  const { replica, log } = parts;
-  const [follower, loops] = [new KeyFollower(parts), new Loops(log)];
+  parts: FeatureParts & KeyFollowerParts,
+): Feature<keyof typeof rotationRoutes> & { readonly follower: KeyFollower } {
+  const { replica, master, loops } = parts;
+  const follower = new KeyFollower(parts);
   const followIntervalMs = (): number => (follower.isBusy ? busyIntervalMs : idleIntervalMs);
   const follow = loops.start("change this machine's keys", followIntervalMs, (signal) => follower.step(signal));
   replica.onChange(follow);
@@ -24,7 +25,11 @@ export function openRotation(
     follower.suspectOutdatedKeys(rotation);
     follow();
   };
-  if (!master) return { follower, loops };
+  if (master) driveRotations(parts, master, follower);
+  return { follower, routes: (context) => bindRoutes(rotationRoutes, context) };
+}
+
+function driveRotations({ replica, loops }: FeatureParts, master: MasterContext, follower: KeyFollower): void {
   const driver = new RotationDriver(master, follower);
   // `init --restore` can combine an old state with newer keys.
   let isConverted = master.keys.retired === undefined;
@@ -41,5 +46,4 @@ export function openRotation(
       isConverted = true;
     }),
   );
-  return { follower, loops };
 }

@@ -1,7 +1,7 @@
 /** The unit of the member daemon, which `init` and `join` install and `leave` removes. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { mesoliteCommand } from "../components/component-specs.ts";
+import { mesoliteCommand, mallocVariables } from "../components/component-specs.ts";
 import { stopOrder } from "../components/runner.ts";
 import { memberUnit, quoted, type Systemd, unitOf, unitText } from "../components/systemd.ts";
 import { adoptedAgent } from "../machine/adopted-agent.ts";
@@ -13,7 +13,10 @@ export async function startMemberUnit(systemd: Systemd, dir: string, { needsJava
   // The daemon must find the same Java as the preflight check, although systemd gives it another PATH.
   const java = needsJava ? await findJava() : undefined;
   const javaHome = java === undefined || java === "/usr/bin/java" ? undefined : dirname(dirname(java));
-  const spec = { ...mesoliteCommand("member", "--dir", dir), env: { ...(javaHome && { JAVA_HOME: javaHome }) } };
+  const spec = {
+    ...mesoliteCommand("member", "--dir", dir),
+    env: { ...mallocVariables, ...(javaHome && { JAVA_HOME: javaHome }) },
+  };
   // A data disk with the option `nofail` can be mounted late. An agent that started before that would find no volumes.
   const directories = [dir, ...stopOrder.map(layoutOf(dir).workDir), adoptedAgent(layoutOf(dir))?.workDir ?? []].flat();
   await systemd.install(memberUnit, unitText("member", spec, directories));

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import { daemonNames, daemons } from "@mesolite/base/daemons";
-import { awaitsRestart, nextExpiryMs } from "@mesolite/membership";
+import { awaitsRestart, nextExpiryMs, isRotating } from "@mesolite/membership";
 import type { LossRecovery } from "../backup/loss-recovery.ts";
 import { componentSpecs, reservationFlagsOf, type ServiceComponent } from "../components/component-specs.ts";
 import { operatorFlag } from "../components/operator-flags.ts";
@@ -13,6 +13,8 @@ import { saveSpareCopies } from "../machine/spare-copies.ts";
 import type { Replica } from "../store/replica.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import { writeConfigFiles } from "./config-files.ts";
+
+const recheckIntervalMs = 30_000;
 
 /** Keeps the configuration files and the daemons of this machine in line with the replica. */
 export class Daemons {
@@ -30,6 +32,7 @@ export class Daemons {
   #writtenSecrets: readonly string[] | undefined;
   #zookeeperRevision = 0;
   #hasStarted = false;
+  #ensured: { readonly inputs: readonly unknown[]; readonly untilMs: number } | undefined;
   readonly #enqueueWrite = serialQueue();
   readonly #specs = new Map<ServiceComponent, { readonly words: readonly string[]; readonly spec: ProcessSpec }>();
 
@@ -90,12 +93,22 @@ export class Daemons {
     });
   }
 
-  /** Starts the daemons, and restarts those whose flags have changed. A failure does not prevent the others from starting. */
-  ensure(): Promise<void> {
+  /**
+   * Starts the daemons, and restarts those whose flags have changed. A failure does not prevent the others from starting.
+   * @param hasQuorum allows a short cut while nothing has changed, because checking ZooKeeper's files takes dozens of system calls
+   */
+  ensure(hasQuorum = false): Promise<void> {
     this.#hasStarted = true;
     return this.#enqueue(async () => {
       if (this.#replica.isRemoved) return;
       const { layout, keys } = this.#identity;
+      const inputs = hasQuorum ? this.#inputs() : undefined;
+      const previous = this.#ensured;
+      if (previous && performance.now() < previous.untilMs && inputs?.every((one, i) => one === previous.inputs[i])) {
+        await this.#runner.ensure("proxy", this.#specOf("proxy"));
+        return this.#zookeeper?.recordProgress();
+      }
+      this.#ensured = undefined;
       const failures: unknown[] = [];
       const fail = (error: unknown): void => void failures.push(error);
       // No machine knows the addresses of a forgotten master, so it must not become the leader. Its tasks keep running.
@@ -124,7 +137,18 @@ export class Daemons {
       }
       await this.#zookeeper?.recordProgress();
       if (failures.length > 0) throw failures[0];
+      if (inputs && runsLeaders) this.#ensured = { inputs, untilMs: performance.now() + recheckIntervalMs };
     });
+  }
+
+  /** Returns what the work of `ensure` depends on, or undefined while some of it is changing. */
+  #inputs(): readonly unknown[] | undefined {
+    const [{ view }, { config, layout }, status] = [this.#replica, this.#identity, this.status()];
+    const files = this.#zookeeper?.signature();
+    const isSettled = status.every(({ isRunning }) => isRunning) && !isRotating(view.rotation) && !existsSync(layout.seed);
+    return isSettled && files && this.lossRecovery?.hasFrameworkId
+      ? [view, config.flags, JSON.stringify(status), files]
+      : undefined;
   }
 
   /**

@@ -10,7 +10,6 @@ import type { DaemonControl, LocalSettings } from "../settings/local-settings.ts
 import { RolloutDriver } from "../settings/rollout-driver.ts";
 
 const busyIntervalMs = 400;
-const idleIntervalMs = 2_000;
 
 interface Parts {
   readonly settings: LocalSettings;
@@ -36,8 +35,14 @@ export function followSettings(loops: Loops, { settings, replica, daemons, monit
       return isCutOff ? "is not connected to the cluster" : undefined;
     },
   };
-  const intervalMs = (): number => (settings.isBusy ? busyIntervalMs : idleIntervalMs);
-  replica.onChange(loops.start("apply the settings", intervalMs, () => settings.step(control)));
+  replica.onChange(
+    loops.startOnDemand(
+      "apply the settings",
+      busyIntervalMs,
+      () => settings.isBusy,
+      () => settings.step(control),
+    ),
+  );
   if (!master) return;
   const driver = new RolloutDriver(master);
   const advance = async (): Promise<void> => {

@@ -12,6 +12,7 @@ import { runCleanup } from "../components/run-cleanup.ts";
 import type { Daemons } from "./daemons.ts";
 import type { MasterLink } from "./master-link.ts";
 import type { Synchronizer } from "./synchronizer.ts";
+import type { Loops } from "../loops.ts";
 
 /** Call this before any request is sent, so that a copy of a machine cannot disturb the original. @throws StartError */
 export async function checkMayStart(config: MachineConfig): Promise<void> {
@@ -25,6 +26,7 @@ export async function checkMayStart(config: MachineConfig): Promise<void> {
 interface Parts {
   readonly identity: Identity;
   readonly link: MasterLink;
+  readonly loops: Loops;
   readonly sync: Synchronizer;
   readonly daemons: Daemons;
   readonly runner: Runner;
@@ -34,9 +36,9 @@ interface Parts {
  * Stops a machine that the cluster no longer lists with these settings. Only a removal shuts down the agent, which deletes its ID.
  * @returns the message for the operator
  */
-export async function retireMachine({ identity, link, sync, daemons, runner }: Parts): Promise<string> {
+export async function retireMachine({ identity, link, loops, sync, daemons, runner }: Parts): Promise<string> {
   const { layout, config } = identity;
-  const stopped = sync.stop();
+  const stopped = loops.stop();
   const standing = config.isRemoved ? "removed" : link.dismissal;
   const stored = (await readMachineConfig(layout)) ?? config;
   if (standing === "moved" || standing === "dropped") {

@@ -1,5 +1,4 @@
 import { randomInt } from "node:crypto";
-import { Agent } from "node:https";
 import { type LinkRequest, viewResponseSchema } from "@mesolite/api";
 import { ClientError, ClusterClient, TimeoutBackoff, type Transport } from "@mesolite/client";
 import {
@@ -29,8 +28,6 @@ const maxResponseBytes = 4_000_000;
 export class MasterLink {
   readonly #identity: Identity;
   readonly #replica: Replica;
-  /** A resumed session would skip the check against the current CA. */
-  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 1, maxCachedSessions: 0 });
   readonly #transport: Transport;
   #backoff = new TimeoutBackoff();
   /** Selects the master that an agent polls. The random start spreads the agents over the masters. */
@@ -44,7 +41,7 @@ export class MasterLink {
   constructor(identity: Identity, replica: Replica) {
     this.#identity = identity;
     this.#replica = replica;
-    this.#transport = clusterTransport({ ca: () => identity.access.ca, agent: this.#agent, maxResponseBytes });
+    this.#transport = clusterTransport({ ca: () => identity.access.ca, maxResponseBytes });
     const { config, keys } = identity;
     if (config.suspension === "moved" || config.suspension === "dropped") this.#dismiss(config.suspension);
     if (!keys) return;
@@ -153,10 +150,6 @@ export class MasterLink {
   /** @throws if the host has lost the address under which the masters know this machine */
   async checkOwnAddress(): Promise<void> {
     if (!(await hasAddress(this.#identity.config.ip))) throw missingAddressError(this.#identity.config);
-  }
-
-  close(): void {
-    this.#agent.destroy();
   }
 
   get #hasWholeView(): boolean {

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ClusterWarning } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import { ClientError } from "@mesolite/client";
 import { dropStaleJoins, markMember } from "@mesolite/membership";
@@ -12,15 +11,13 @@ import type { HealthMonitor } from "../health/health-monitor.ts";
 import type { StateStore } from "../member-context.ts";
 import { advanceNetwork } from "../network/advance-network.ts";
 import type { NetworkLink } from "../network/network-link.ts";
-import { collectTokenUses } from "./collect-token-uses.ts";
 import { followSettings } from "./follow-settings.ts";
 import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
-import { keepTeamsInSync } from "../teams/role-shares.ts";
 import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
 import { type ManagedZooKeeper, maxStateAgeMs } from "../zookeeper/managed-zookeeper.ts";
 import type { Daemons } from "./daemons.ts";
-import { Loops } from "../loops.ts";
+import type { Loops } from "../loops.ts";
 import type { MachineCertificate } from "./machine-certificate.ts";
 import type { MasterLink } from "./master-link.ts";
 import type { MasterContext } from "../masters/open-master.ts";
@@ -40,6 +37,7 @@ export interface SynchronizerOptions {
   readonly settings: LocalSettings;
   readonly monitor: HealthMonitor;
   readonly network: NetworkLink;
+  readonly loops: Loops;
   readonly log: Log;
 }
 
@@ -53,21 +51,12 @@ export class Synchronizer {
 
   constructor(options: SynchronizerOptions) {
     this.#options = options;
-    this.#loops = new Loops(options.log);
+    this.#loops = options.loops;
     this.ready = new Promise((resolve) => (this.#resolveReady = resolve));
   }
 
   get isReady(): boolean {
     return this.#isReady;
-  }
-
-  /** Aborted when the loops stop. */
-  get signal(): AbortSignal {
-    return this.#loops.signal;
-  }
-
-  warnings(): ClusterWarning[] {
-    return this.#loops.warnings();
   }
 
   start(): void {
@@ -79,7 +68,7 @@ export class Synchronizer {
     replica.onChange(
       loops.start("start the daemons", this.#interval(2_000), async (signal) => {
         await firstCheck;
-        if (!signal.aborted) await daemons.ensure();
+        if (!signal.aborted) await daemons.ensure(this.#isReady && master?.store.hasQuorum);
       }),
     );
     network.start(loops, firstCheck);
@@ -94,10 +83,6 @@ export class Synchronizer {
     followSettings(loops, this.#options);
     if (master) this.#startMaster(master);
     else this.#startAgent();
-  }
-
-  stop(): Promise<void> {
-    return this.#loops.stop();
   }
 
   /** Waits until this server no longer votes. If it stopped earlier, an ensemble of two would lose its quorum. */
@@ -137,19 +122,25 @@ export class Synchronizer {
       if (existsSync(master.layout.seed)) await finishSeeding(master);
       if (dropStaleJoins(state, Date.now()) !== state) await store.change((latest) => ok(dropStaleJoins(latest, Date.now())));
     });
-    const updateMembership = loops.start("update this master's membership", this.#interval(3_000), async () => {
-      if (!store.hasQuorum || replica.isForgottenMaster) return;
-      if (!replica.isMember) {
-        // A server becomes a voter only after it has copied the data and the machine has joined. A join that is interrupted before
-        // that point therefore cannot cost the ensemble its quorum.
-        if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
-        await store.change((state) => markMember(state, config.id));
-      }
-      if (settings.withInitFlags(store.current) !== store.current)
-        await store.change((state) => ok(settings.withInitFlags(state)));
-      if (ensemble) await keepVoting(ensemble, store, this.#isReady ? maxStateAgeMs : 0);
-      if (daemons.areRunning) this.#becomeReady();
-    });
+    const isUnsettled = (): boolean => !this.#isReady || !store.hasQuorum;
+    const updateMembership = loops.startOnDemand(
+      "update this master's membership",
+      this.#interval(3_000),
+      isUnsettled,
+      async () => {
+        if (!store.hasQuorum || replica.isForgottenMaster) return;
+        if (!replica.isMember) {
+          // A server becomes a voter only after it has copied the data and the machine has joined. A join that is interrupted before
+          // that point therefore cannot cost the ensemble its quorum.
+          if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
+          await store.change((state) => markMember(state, config.id));
+        }
+        if (settings.withInitFlags(store.current) !== store.current)
+          await store.change((state) => ok(settings.withInitFlags(state)));
+        if (ensemble) await keepVoting(ensemble, store, this.#isReady ? maxStateAgeMs : 0);
+        if (daemons.areRunning) this.#becomeReady();
+      },
+    );
     replica.onChange(updateMembership);
     if (ensemble) ensemble.onModeChange = updateMembership;
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
@@ -168,16 +159,17 @@ export class Synchronizer {
     followAgents("reactivate the agents of returned masters", "returnedAgentIds", async (signal) => {
       if (this.#isReady) await reactivateReturnedAgents(master, signal);
     });
-    loops.start("apply the quota and weight of the teams", 3_000, async (signal) => {
-      if (this.#isReady && store.hasQuorum) await keepTeamsInSync(master, signal);
-    });
-    loops.start("record the use of tokens", 20_000, () => collectTokenUses(master));
     // Until the network is ready, a step may contact every machine.
     const networkIntervalMs = (): number => 2_000 + 50 * store.current.machines.length;
     replica.onChange(
-      loops.start("set up the cluster network", networkIntervalMs, async () => {
-        if (replica.isMember && store.hasQuorum) await advanceNetwork(master);
-      }),
+      loops.startOnDemand(
+        "set up the cluster network",
+        networkIntervalMs,
+        () => isUnsettled() || !store.current.network?.isReady,
+        async () => {
+          if (replica.isMember && store.hasQuorum) await advanceNetwork(master);
+        },
+      ),
     );
     const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
     let refreshedMs = -Infinity;

@@ -2,41 +2,32 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { ClusterClient } from "@mesolite/client";
 import { machineUrl, memberMasters } from "@mesolite/membership";
-import type { Log } from "@mesolite/runtime";
 import { releasedFile } from "@mesolite/service";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { type Identity, machineCredential } from "../machine/identity.ts";
 import { releaseInfo } from "../machine/release-info.ts";
-import type { SettingsContext } from "../settings/survey-settings.ts";
 import type { Replica } from "../store/replica.ts";
-import { Loops } from "../loops.ts";
+import type { Feature, FeatureParts } from "../http/feature.ts";
+import { bindRoutes } from "../http/route.ts";
 import { findInstallation } from "./installation.ts";
 import { LocalUpgrade } from "./local-upgrade.ts";
 import { type PackageSource, PackageStore } from "./package-store.ts";
 import { UpgradeDriver } from "./upgrade-driver.ts";
 import { upgradePaths } from "./upgrade-job.ts";
+import { upgradeRoutes } from "./upgrade-routes.ts";
 
 const busyIntervalMs = 700;
 const idleIntervalMs = 5_000;
 
-interface Upgrades {
-  readonly packages: PackageStore;
+interface Upgrades extends Feature<keyof typeof upgradeRoutes> {
   readonly local: LocalUpgrade;
-  /** The caller must stop them. */
-  readonly loops: Loops;
 }
 
 /** Starts the loops that take this machine's turns, and on a master those that advance an upgrade. */
-export async function openUpgrades(
-  identity: Identity,
-  replica: Replica,
-  master: SettingsContext | undefined,
-  log: Log,
-): Promise<Upgrades> {
+export async function openUpgrades({ identity, replica, master, loops, log }: FeatureParts): Promise<Upgrades> {
   const packages = new PackageStore(upgradePaths(identity.layout).packages, () => sourcesOf(identity, replica));
   const installation = await findInstallation(dirname(dirname(releasedFile("build.json"))));
   const local = new LocalUpgrade({ identity, installation, release: releaseInfo(), packages, log });
-  const loops = new Loops(log);
   const start = (purpose: string, isBusy: () => boolean, step: (signal: AbortSignal) => Promise<void>): void => {
     const wake = loops.start(purpose, () => (isBusy() ? busyIntervalMs : idleIntervalMs), step);
     replica.onChange(() => (isBusy() ? wake() : undefined));
@@ -50,11 +41,11 @@ export async function openUpgrades(
     for (const { sha256 } of master ? upgrade.packages : [])
       if (!existsSync(packages.pathOf(sha256))) await packages.obtain(sha256, signal).catch(() => {});
   };
-  loops.start("delete unused packages", idleIntervalMs, keepPackages);
-  const driver = master && new UpgradeDriver(master);
   const isRunning = (): boolean => replica.view.upgrade !== undefined;
+  replica.onChange(loops.startOnDemand("delete unused packages", idleIntervalMs, isRunning, keepPackages));
+  const driver = master && new UpgradeDriver(master);
   if (driver) start("advance the upgrade", isRunning, () => driver.step());
-  return { packages, local, loops };
+  return { local, routes: (context) => bindRoutes(upgradeRoutes, { ...context, packages }) };
 }
 
 function sourcesOf({ config, access }: Identity, { view }: Replica): PackageSource[] {

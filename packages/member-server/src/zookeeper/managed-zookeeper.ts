@@ -39,6 +39,7 @@ import { isServing, readServerState, type ServerMode, type ServerState } from ".
 import { ServerSession } from "./server-session.ts";
 import { serverProcess, serverSettings } from "./server-settings.ts";
 import { parseZooKeeperFlags, type ZooKeeperFlags } from "./zookeeper-flags.ts";
+import { settledSignature } from "@mesolite/service";
 
 export interface ManagedZooKeeperOptions {
   readonly layout: Layout;
@@ -68,8 +69,8 @@ const checkProgram = fileURLToPath(programBeside(import.meta.url, "check-zookeep
 /** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
 export class ManagedZooKeeper {
   readonly data: ServerData;
-  /** The health monitor opens it. */
-  readonly session = new ServerSession(() => this.#connect([clientAddressOf(this.#options.config)]));
+  /** The health monitor opens it. With this timeout, its probes replace the session's pings. */
+  readonly session = new ServerSession(() => this.#connect([clientAddressOf(this.#options.config)], [], 30_000));
   /** Called when a request finds the server in another mode than the previous one did. */
   onModeChange = (): void => {};
   readonly #options: ManagedZooKeeperOptions;
@@ -163,6 +164,12 @@ export class ManagedZooKeeper {
     const { zxid, atMs } = this.#lastMode;
     const isUnchanged = signature !== undefined && isDeepStrictEqual(this.#recorded, { zxid, signature });
     if (!isUnchanged || performance.now() - atMs >= maxStateAgeMs) await this.#recordProgressNow(signature);
+  }
+
+  /** Changes when a file of the server is created, removed or replaced. */
+  signature(): string | undefined {
+    const { dir, dataDir, database, configFile } = this.#files;
+    return settledSignature([dir, dataDir, database, configFile]);
   }
 
   /** Takes note of a response of the server. */
@@ -339,11 +346,11 @@ export class ManagedZooKeeper {
     return state;
   }
 
-  #connect(servers: readonly ServerAddress[], logins: readonly string[] = []): ZooKeeper {
+  #connect(servers: readonly ServerAddress[], logins: readonly string[] = [], sessionTimeoutMs?: number): ZooKeeper {
     const ca = trustedCas(this.#options.keys);
     return new ZooKeeper(
       { servers, path: "/", credentials: undefined },
-      { tls: () => ({ ca }), digests: () => logins, requestTimeoutMs },
+      { tls: () => ({ ca }), digests: () => logins, requestTimeoutMs, sessionTimeoutMs },
     );
   }
 }

@@ -3,8 +3,8 @@ import { cp, mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type EnsembleConfig, formatEnsembleServer, parseEnsembleConfig } from "@mesolite/zookeeper";
 import { readRegularFile, writeIfChanged } from "../machine/machine-files.ts";
-import { settledSignature } from "../machine/settled-signature.ts";
 import type { Epochs } from "./damage/plan-repair.ts";
+import { settledSignature } from "@mesolite/service";
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 

@@ -5,6 +5,7 @@ import { superuserDigest } from "./logins.ts";
 import { storesOf } from "./server-certificates.ts";
 import type { ServerFiles, Settings } from "./server-files.ts";
 import type { ZooKeeperFlags } from "./zookeeper-flags.ts";
+import { mallocVariables } from "../components/component-specs.ts";
 
 /** Returns the content of zoo.cfg. ZooKeeper turns each key that it does not know into the system property `zookeeper.KEY`. */
 export function serverSettings(
@@ -66,7 +67,8 @@ export function serverProcess(
   { heapMiB }: ZooKeeperFlags,
   revision: string,
 ): ProcessSpec {
-  const jvm = ["-Xms16m", `-Xmx${heapMiB}m`, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
+  const heap = ["-Xms8m", `-Xmx${heapMiB}m`, "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20"];
+  const jvm = [...heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
   const logging = Object.entries({
     defaultLogLevel: "warn",
     showDateTime: true,
@@ -97,7 +99,7 @@ export function serverProcess(
       "org.apache.zookeeper.server.quorum.QuorumPeerMain",
       files.configFile,
     ],
-    // ZooKeeper ignores this variable. A new value makes the runner restart the server.
-    env: { ZOOKEEPER_CONFIG_REVISION: revision },
+    // ZooKeeper ignores the revision. A new value makes the runner restart the server.
+    env: { ...mallocVariables, ZOOKEEPER_CONFIG_REVISION: revision },
   };
 }

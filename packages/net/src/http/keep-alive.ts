@@ -3,6 +3,7 @@
  * connection for their subscription and a second one for their calls. They treat the loss of the second connection as a
  * disconnection, so it must stay open as long as the subscription does.
  */
+import { closeSync, openSync } from "node:fs";
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { unlessAbandoned } from "./abandoned-requests.ts";
@@ -78,6 +79,7 @@ export function createKeepAliveServer(listener: RequestListener, { idleMs, heade
   const serve = unlessAbandoned(listener);
   const server = createServer(options, (request, response) => {
     limitBodyTime(request, response, bodyMs);
+    if (lacksDescriptors()) response.shouldKeepAlive = false;
     serve(request, response);
   });
   server.on("timeout", (socket: Socket) => {
@@ -85,4 +87,18 @@ export function createKeepAliveServer(listener: RequestListener, { idleMs, heade
     else socket.destroy();
   });
   return server;
+}
+
+let descriptors = { areExhausted: false, untilMs: 0 };
+
+/** Node.js then closes each new connection without an event, and an idle one would hold a descriptor that others need. */
+function lacksDescriptors(): boolean {
+  if (performance.now() < descriptors.untilMs) return descriptors.areExhausted;
+  descriptors = { areExhausted: false, untilMs: performance.now() + 1_000 };
+  try {
+    closeSync(openSync("/dev/null", "r"));
+  } catch (error) {
+    descriptors.areExhausted = /^E[MN]FILE$/.test((error as NodeJS.ErrnoException).code ?? "");
+  }
+  return descriptors.areExhausted;
 }

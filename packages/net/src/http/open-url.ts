@@ -68,7 +68,7 @@ export async function fetchText(
 }
 
 /** @throws if the body is larger than `maxBytes` */
-export async function readResponseText(message: IncomingMessage, maxBytes: number): Promise<string> {
+export async function readResponseText(message: IncomingMessage, maxBytes = defaultMaxBytes): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of message as AsyncIterable<Buffer>) {

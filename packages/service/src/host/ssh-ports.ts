@@ -8,6 +8,8 @@ const maxFiles = 200;
 const socketUnits = ["ssh", "sshd"].flatMap((name) => ["", ".d/*.conf"].map((end) => `/etc/systemd/system/${name}.socket${end}`));
 
 export class SshPorts {
+  /** The files and directories that the last result depends on. */
+  readonly sources = new Set<string>();
   readonly #root: string;
   /** The command line of the last server that was seen running. */
   #commandLine = "";
@@ -18,6 +20,7 @@ export class SshPorts {
   }
 
   async read(): Promise<readonly number[]> {
+    this.sources.clear();
     const pid = (await this.#text("/run/sshd.pid")).trim();
     const running = /^\d+$/.test(pid) ? (await this.#text(`/proc/${pid}/cmdline`)).replaceAll("\0", " ") : "";
     if (running.includes("sshd")) this.#commandLine = running;
@@ -51,12 +54,14 @@ export class SshPorts {
   async #expand(pattern: string): Promise<readonly string[]> {
     if (!/[*?]/.test(pattern)) return [pattern];
     const source = basename(pattern).replaceAll(/\W/g, (sign) => (sign === "*" ? ".*" : sign === "?" ? "." : `\\${sign}`));
+    this.sources.add(join(this.#root, dirname(pattern)));
     const names = await readdir(join(this.#root, dirname(pattern))).catch(() => []);
     return names.filter((name) => new RegExp(`^${source}$`).test(name)).map((name) => join(dirname(pattern), name));
   }
 
   /** Returns a file without its comments, or nothing if it is missing or not readable. */
   async #text(path: string): Promise<string> {
+    this.sources.add(join(this.#root, path));
     return (await readFile(join(this.#root, path), "utf8").catch(() => "")).replaceAll(/#.*/g, "");
   }
 }

@@ -58,7 +58,7 @@ export class DiskWatch {
   readonly #overfull = new Set<string>();
   readonly #lanes: Readonly<Record<Lane, DuShell>>;
   readonly #busy = new Set<Lane>();
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
   #isFailing = false;
   #isClosed = false;
 
@@ -66,7 +66,6 @@ export class DiskWatch {
   constructor(options: DiskWatchOptions) {
     this.#options = options;
     this.#lanes = { quick: new DuShell(), slow: new DuShell() };
-    this.#timer = setInterval(() => this.#tick(), tickMs).unref();
   }
 
   add({ containerId, sandboxDir, diskMiB, volumes }: WatchedContainer, external?: ExternalStorage): void {
@@ -90,6 +89,7 @@ export class DiskWatch {
     const dueMs = firstDueMs(nowMs, this.#options.intervalMs);
     const measured = { usedBytes: undefined, measuredAtMs: nowMs, dueMs, costMs: 0 };
     this.#entries.set(key, { key, directory, external, limitBytes, ...measured });
+    if (!this.#isClosed) this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
   }
 
   /** @param diskMiB the new limit */
@@ -154,6 +154,7 @@ export class DiskWatch {
   }
 
   #tick(): void {
+    if (this.#entries.size === 0) this.#timer = void clearInterval(this.#timer);
     for (const lane of ["quick", "slow"] as const) {
       if (this.#busy.has(lane)) continue;
       const batch = nextBatch(this.#entries.values(), lane, performance.now());

@@ -23,7 +23,7 @@ export class ContainerMonitor {
   readonly #containers: ContainerTree;
   readonly #isolators: readonly Isolator[];
   readonly #callbacks: MonitorCallbacks;
-  readonly #ticker: NodeJS.Timeout;
+  #ticker: NodeJS.Timeout | undefined;
   #unvisited: ProcessContainer[] = [];
   /** Whether a failure has been logged and no poll has succeeded since. */
   #isFailing = false;
@@ -32,7 +32,11 @@ export class ContainerMonitor {
     this.#containers = containers;
     this.#isolators = isolators;
     this.#callbacks = callbacks;
-    this.#ticker = setInterval(() => this.#tick(), tickMs).unref();
+  }
+
+  /** Call this after adding a container. */
+  wake(): void {
+    this.#ticker ??= setInterval(() => this.#tick(), tickMs).unref();
   }
 
   /**
@@ -74,6 +78,7 @@ export class ContainerMonitor {
   }
 
   #tick(): void {
+    if (this.#containers.size === 0) this.#ticker = void clearInterval(this.#ticker);
     if (this.#unvisited.length === 0) this.#unvisited = this.#containers.all();
     const count = Math.ceil(this.#containers.size / ticksPerRound);
     for (const container of this.#unvisited.splice(0, count)) if (container.phase === "running") this.#visit(container);

@@ -162,6 +162,7 @@ export class ProcessContainerizer implements Containerizer {
     const cancel = new AbortController();
     container.cancel = cancel;
     this.#containers.add(container);
+    this.#monitor.wake();
     const launched = await launchProcess(spec, container, cancel.signal, this.#dependencies, progress).catch((error: Error) => ({
       ok: false as const,
       error: error.message,
@@ -421,6 +422,7 @@ export class ProcessContainerizer implements Containerizer {
     container.awaitsUser = spec;
     await this.#findUser(container);
     this.#containers.add(container);
+    this.#monitor.wake();
     if (recovered.kind === "running") {
       const { isolators, cgroups } = this.#options;
       container.plan = this.#files.readPlan(spec.containerId, launch);

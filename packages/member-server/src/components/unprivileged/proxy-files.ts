@@ -4,10 +4,9 @@ import { readdir, realpath, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { daemonUids } from "@mesolite/base/daemons";
 import { KernelChanges } from "@mesolite/host-network";
-import { type HostFacts, hostFactsVariable, readFirewallRules, SshPorts } from "@mesolite/service";
+import { type HostFacts, hostFactsVariable, readFirewallRules, SshPorts, settledSignature } from "@mesolite/service";
 import type { Layout } from "../../machine/layout.ts";
 import { readRegularFile, writeIfChanged } from "../../machine/machine-files.ts";
-import { settledSignature } from "../../machine/settled-signature.ts";
 import { operatorFlag } from "../operator-flags.ts";
 import type { ProcessSpec } from "../process-spec.ts";
 import { serialQueue } from "../runner.ts";
@@ -30,6 +29,7 @@ export class ProxyFiles {
   #firewallRules = "";
   #sources: readonly string[] = [];
   #signature: string | undefined;
+  #factsSignature: string | undefined;
   #factsAtMs = -Infinity;
 
   constructor(layout: Layout) {
@@ -51,6 +51,7 @@ export class ProxyFiles {
       return path;
     });
     this.#sources = sources;
+    this.#factsSignature = undefined;
     await this.#writeFacts();
     await this.refresh();
     // For a file that root cannot read either, the proxy reports the original path.
@@ -70,7 +71,7 @@ export class ProxyFiles {
   async poll(): Promise<boolean> {
     await this.#writeFacts();
     const previous = this.#signature;
-    this.#signature = await settledSignature([this.#dir, ...this.#sources]);
+    this.#signature = settledSignature([this.#dir, ...this.#sources]);
     return previous === undefined || previous !== this.#signature;
   }
 
@@ -95,9 +96,12 @@ export class ProxyFiles {
   async #writeFacts(): Promise<void> {
     if (performance.now() - this.#factsAtMs < factsIntervalMs && existsSync(this.#factsFile)) return;
     this.#factsAtMs = performance.now();
-    if (this.#firewallChanges.take()) this.#firewallRules = await readFirewallRules();
+    const [hasNewRules, signature] = [this.#firewallChanges.take(), settledSignature([this.#factsFile, ...this.#ssh.sources])];
+    if (!hasNewRules && signature !== undefined && signature === this.#factsSignature) return;
+    if (hasNewRules) this.#firewallRules = await readFirewallRules();
     const facts: HostFacts = { sshPorts: await this.#ssh.read(), firewallRules: this.#firewallRules };
     await writeOrKeep(this.#factsFile, JSON.stringify(facts));
+    this.#factsSignature = signature;
   }
 
   #copyOf(source: string): string {

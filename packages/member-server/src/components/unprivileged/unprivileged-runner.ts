@@ -16,7 +16,7 @@ type Name = keyof typeof titles;
 const trialTimeoutMs = 60_000;
 const retrialIntervalMs = 60_000;
 /** Checking the directories and programs of a daemon takes dozens of system calls, and matters mostly for its next start. */
-const recheckIntervalMs = 15_000;
+const recheckIntervalMs = 60_000;
 
 /** Runs the proxy and ZooKeeper with their own user IDs. A daemon that cannot work that way runs as root, with a warning. */
 export class UnprivilegedRunner implements Runner {
