@@ -317,12 +317,8 @@ export const directoryOrder = {
     "health/",
     "network/",
     "settings/",
-    "adopt/machine/",
     "backup/",
     "enrollment/",
-    "setup/",
-    "adopt/",
-    "setup/index.ts",
     "sync/",
     "http/",
     "upgrade/",
@@ -333,7 +329,9 @@ export const directoryOrder = {
     "teams/open-teams.ts",
     "start-member.ts",
     "index.ts",
+    "parts.ts",
   ],
+  "machine-setup": ["adopt/machine/", "enrollment/", "setup/", "adopt/", "index.ts"],
   sim: [
     "violation.ts",
     // Simulated infrastructure: clock, network, disks, ZooKeeper and containers.

@@ -19,7 +19,7 @@ const layers = [
   ["runtime", "net", "coordination", "zookeeper", "host-network", "containers"],
   ["client", "service", "compose"],
   packages.filter((name) => name.endsWith("-server")),
-  ["cluster", "sim"],
+  ["cluster", "machine-setup", "sim"],
   ["sdk"],
   ["cli", "ui"],
 ];

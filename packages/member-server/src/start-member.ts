@@ -37,7 +37,7 @@ import { NetworkLink } from "./network/network-link.ts";
 import { Catalog, type SettingsSection } from "./settings/catalog.ts";
 import { LocalSettings } from "./settings/local-settings.ts";
 import { settingsRoutes } from "./http/settings-routes.ts";
-import { missingVolumePrograms } from "./setup/volume-programs.ts";
+import { missingVolumePrograms } from "./machine/system-packages.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
 import { checkMayStart, retireMachine } from "./sync/lifecycle.ts";

@@ -4,7 +4,7 @@ import { creatorAcl, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { expect, onTestFinished, test } from "vitest";
 import { need } from "../../../tests/support/needs.ts";
 import { startEnsemble } from "../../../tests/zookeeper/ensemble.ts";
-import { createCluster } from "../src/enrollment/create-cluster.ts";
+import { createCluster } from "../../machine-setup/src/enrollment/create-cluster.ts";
 import type { ClusterKeys } from "../src/machine/machine-config.ts";
 import { loginOf } from "../src/store/zookeeper-access.ts";
 import { TestCluster } from "./test-cluster.ts";

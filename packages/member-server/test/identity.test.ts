@@ -7,7 +7,7 @@ import { mastersOf, restoredState } from "@mesolite/membership";
 import { rejoinRequest } from "../src/enrollment/protocol.ts";
 import { clusterTransport } from "../src/machine/cluster-transport.ts";
 import type { ClusterKeys } from "../src/machine/machine-config.ts";
-import type { BackupFile } from "../src/setup/setup-request.ts";
+import type { BackupFile } from "../../machine-setup/src/setup/setup-request.ts";
 import { type TestCluster, withFakeZooKeeper } from "./test-cluster.ts";
 
 type Machine = TestCluster["machines"][number];

@@ -10,7 +10,7 @@ import { defaultPorts, formatJoinToken, type JoinToken, parseJoinToken } from "@
 import { eventually } from "../../../tests/support/eventually.ts";
 import { orThrow } from "../src/cluster-error.ts";
 import { withCallback } from "../src/enrollment/callback.ts";
-import { createCluster } from "../src/enrollment/create-cluster.ts";
+import { createCluster } from "../../machine-setup/src/enrollment/create-cluster.ts";
 import { joinRequest } from "../src/enrollment/protocol.ts";
 import { publicPem } from "../src/machine/certificates.ts";
 import { clusterTransport } from "../src/machine/cluster-transport.ts";

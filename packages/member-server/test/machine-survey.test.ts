@@ -7,7 +7,7 @@ import { assignSubnets, type ClusterState, newNetwork, subnetOf } from "@mesolit
 import { refuseAdopted } from "@mesolite/service/adoption-mark";
 import { AgentInfo } from "@mesolite/wire";
 import { expect, onTestFinished, test } from "vitest";
-import { splitCommandLine } from "../src/adopt/machine/daemon-command.ts";
+import { splitCommandLine } from "../../machine-setup/src/adopt/machine/daemon-command.ts";
 import {
   carriedFlags,
   refuseUnmanaged,
@@ -16,13 +16,13 @@ import {
   surveyLines,
   surveyMachine,
   takeOverMachine,
-} from "../src/adopt/machine/index.ts";
-import type { SurveyRequest } from "../src/adopt/machine/machine-survey.ts";
-import { rangeWithSubnet } from "../src/adopt/machine/up-network.ts";
+} from "../../machine-setup/src/adopt/machine/index.ts";
+import type { SurveyRequest } from "../../machine-setup/src/adopt/machine/machine-survey.ts";
+import { rangeWithSubnet } from "../../machine-setup/src/adopt/machine/up-network.ts";
 import { Systemd } from "../src/components/systemd.ts";
 import { adoptedAgent } from "../src/machine/adopted-agent.ts";
 import { layoutOf } from "../src/machine/layout.ts";
-import { volumeDirs } from "../src/setup/local-data.ts";
+import { volumeDirs } from "../../machine-setup/src/setup/local-data.ts";
 
 const rows = (type: "string" | "path" | "toggle", names: string) =>
   names.split(" ").map((name) => flag(name, type, undefined, ""));

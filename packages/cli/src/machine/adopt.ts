@@ -1,7 +1,7 @@
 /** The options of `init` and `join` that concern an existing installation. */
 import { resolve } from "node:path";
 import type { MachineConfig } from "@mesolite/member-server";
-import { adoptMachine, type SetupRequest, undoAdoption } from "@mesolite/member-server/setup";
+import { adoptMachine, type SetupRequest, undoAdoption } from "@mesolite/machine-setup";
 import { unregisterMachineContext } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";

@@ -1,9 +1,9 @@
 /** The output of `init` and `join` when the machine serves. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { ClientError } from "@mesolite/client";
-import type { Layout, MachineConfig } from "@mesolite/member-server";
+import { type Layout, type MachineConfig, certificateSha256, type LocalClients } from "@mesolite/member-server";
 import { defaultMachineDir } from "@mesolite/member-server/layout";
-import { certificateSha256, journalPath, type LocalClients, readWelcome } from "@mesolite/member-server/setup";
+import { journalPath, readWelcome } from "@mesolite/machine-setup";
 import { loginUrlOf, type MachineView } from "@mesolite/membership";
 import { registerMachineContext } from "../contexts/machine-context.ts";
 import { containerNetworkWarnings } from "../doctor/container-network.ts";

@@ -1,16 +1,8 @@
 import { join } from "node:path";
 import type { MachineEvacuation } from "@mesolite/api";
 import { ClientError, type ClusterClient } from "@mesolite/client";
-import { type Layout, layoutOf, type MachineConfig, readMachineConfig } from "@mesolite/member-server";
-import {
-  localClients,
-  observeBeforeLeaving,
-  otherMachines,
-  Systemd,
-  tearDown,
-  volumeDirs,
-  withSetupLock,
-} from "@mesolite/member-server/setup";
+import { type Layout, layoutOf, type MachineConfig, readMachineConfig, localClients, Systemd } from "@mesolite/member-server";
+import { observeBeforeLeaving, otherMachines, tearDown, volumeDirs, withSetupLock } from "@mesolite/machine-setup";
 import { localLeaveReason } from "@mesolite/membership";
 import { machineDirOf, unregisterMachineContext } from "../contexts/machine-context.ts";
 import { type DataOptions, offerDataOptions, requireMovable } from "../drain/data-options.ts";

@@ -1,7 +1,6 @@
 import { rmSync } from "node:fs";
 import { services } from "@mesolite/cluster/services";
-import { ForegroundSupervisor, type Layout, startMember } from "@mesolite/member-server";
-import { claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server/setup";
+import { ForegroundSupervisor, type Layout, startMember, claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server";
 import { logUncaughtErrors, meansMachineShutdown, openLog, stopInTime } from "@mesolite/service";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";

@@ -10,17 +10,17 @@ import {
   readMachineConfig,
   seedFromBackup,
   seedFromRepository,
+  repairFromSpareCopies,
+  Systemd,
 } from "@mesolite/member-server";
 import {
   type BackupFile,
-  repairFromSpareCopies,
   requireNoPendingAdoption,
   type SetupRequest,
   setUpMachine,
   startMemberUnit,
-  Systemd,
   waitUntilServing,
-} from "@mesolite/member-server/setup";
+} from "@mesolite/machine-setup";
 import { passphraseFor, repositoryPassphrase } from "../backup/passphrase.ts";
 import { readArchive } from "../backup/read-archive.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { setUpVolumeDisk } from "@mesolite/agent-server";
 import { errorMessage, parseBytes } from "@mesolite/base";
 import { layoutOf, readMachineConfig } from "@mesolite/member-server";
-import { localAgent, withSetupLock } from "@mesolite/member-server/setup";
+import { localAgent, withSetupLock } from "@mesolite/machine-setup";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";

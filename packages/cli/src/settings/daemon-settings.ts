@@ -1,5 +1,5 @@
 import { assignFlags } from "@mesolite/cluster/assign-flags";
-import type { SettingFiles } from "@mesolite/member-server/survey";
+import type { SettingFiles } from "@mesolite/machine-setup";
 import { marathonSettings } from "./marathon-settings.ts";
 import { mesosSettings } from "./mesos-settings.ts";
 import { settingsRoot } from "./settings.ts";

@@ -14,7 +14,7 @@ import {
 } from "@mesolite/membership";
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
-import { makeOnlyVoter, runRepair } from "../enrollment/repairs.ts";
+import { makeOnlyVoter, runRepair } from "../enrollment/run-repair.ts";
 import { refreshAgentIds } from "../sync/agent-records.ts";
 import type { Daemons } from "../sync/daemons.ts";
 import type { MasterContext } from "../masters/open-master.ts";

@@ -51,3 +51,7 @@ export function findPrograms(name: string, directories: readonly string[]): stri
   const paths = [...new Set(directories)].filter((directory) => isAbsolute(directory)).map((directory) => join(directory, name));
   return paths.filter((path) => existsSync(path));
 }
+
+export function missingVolumePrograms(): string[] {
+  return ["restic", "rsync"].filter((name) => !hasProgram(name));
+}
