@@ -35,7 +35,8 @@ writeFileSync("shop/Dockerfile", "FROM bench:1\nCOPY version /\n");
 await addSecondNamespace();
 await importImage(await startEngine(1), "bench:1", `${directory}/image`);
 await startEngine(0);
-const cluster = await startCluster([]);
+// With the default of an hour, the first image would be collected after the run.
+const cluster = await startCluster(["--marathon.artifact_gc_delay=1mins"]);
 const [samples, startMs] = [[], performance.now()];
 for (let round = 1; round <= Number(rounds); round++) {
   await shOn(
