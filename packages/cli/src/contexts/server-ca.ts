@@ -4,9 +4,10 @@ import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { isIP } from "node:net";
-import { connect, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { errorMessage } from "@mesolite/base/error-message";
 import { clusterTls, dialOutward, fetchText, hostAndPortOf, isTlsProblem, readResponseText } from "@mesolite/net";
+import { overSocket } from "@mesolite/net/proxies";
 import { CommandError } from "../report.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr } from "../terminal/print.ts";
@@ -106,8 +107,7 @@ async function downloadCa(url: string, query = ""): Promise<string> {
   const socket = await dialOutward({ host, port }, signal).catch((error: unknown) => {
     throw noResponse(url, error);
   });
-  const createConnection = (): TLSSocket => connect({ socket, servername: isIP(host) ? "" : host, rejectUnauthorized: false });
-  const options = { createConnection, defaultPort: 443, signal };
+  const options = { ...overSocket({ socket, servername: isIP(host) ? "" : host, rejectUnauthorized: false }, signal), signal };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(`${url}/v2/cluster/ca${query}`, options, resolve).on("error", (error) => reject(noResponse(url, error)));
   });

@@ -1,5 +1,5 @@
 import { request } from "node:https";
-import { connect } from "node:tls";
+import { overSocket } from "@mesolite/net/proxies";
 import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import { routedSocket } from "../cluster/routed-socket.ts";
 import type { Risk } from "./unauthenticated-access.ts";
@@ -14,11 +14,12 @@ export async function checkForgedMessages(url: string): Promise<readonly Risk[]>
   const { protocol, host } = new URL(url);
   const socket = protocol === "https:" && (await routedSocket(url, agentTimeoutMs));
   if (!socket) return [];
+  const signal = AbortSignal.timeout(agentTimeoutMs);
   const options = {
     method: "POST",
     headers: { "Libprocess-From": "master@0.0.0.0:5050", "Content-Length": "0" },
-    createConnection: () => connect({ socket, rejectUnauthorized: false }),
-    signal: AbortSignal.timeout(agentTimeoutMs),
+    ...overSocket({ socket, rejectUnauthorized: false }, signal),
+    signal,
   };
   return new Promise((resolve) => {
     request(`https://${host}/slave(1)/mesolite.DoctorCheck`, options, (response) => {

@@ -1,7 +1,8 @@
 /** Connections through the HTTP proxy of a network that has no direct route to the internet. */
+import { once } from "node:events";
 import type { RequestOptions } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls, type SecureContext } from "node:tls";
+import { connect as connectTls, type ConnectionOptions, type SecureContext } from "node:tls";
 import { bareHost } from "../host-and-port.ts";
 import { trustedCertificates } from "../tls/trusted-certificates.ts";
 import { requestTunnel } from "./request-tunnel.ts";
@@ -39,7 +40,25 @@ export async function throughProxy(
   target: URL = url,
 ): Promise<RequestOptions> {
   const socket = await proxyTunnel(proxy, target, signal);
-  return { defaultPort: 443, createConnection: () => connectTls({ ...endpointOf(url), socket, secureContext }) };
+  return overSocket({ ...endpointOf(url), socket, secureContext }, signal);
+}
+
+/**
+ * Returns the options for one HTTPS request on a connected socket. The request gets the socket only after the handshake, because
+ * Node.js 24 resets one with unread data, such as the greeting of a fast server.
+ */
+export function overSocket(options: ConnectionOptions, signal: AbortSignal): RequestOptions {
+  return {
+    defaultPort: 443,
+    createConnection(_, done) {
+      const socket = connectTls(options).on("error", () => {});
+      once(socket, "secureConnect", { signal }).then(
+        () => done(null, socket),
+        (error: Error) => done(error, socket.destroy()),
+      );
+      return undefined;
+    },
+  };
 }
 
 export function endpointOf({ hostname, port, protocol }: URL): { host: string; port: number; servername: string } {
