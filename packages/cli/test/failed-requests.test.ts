@@ -72,7 +72,7 @@ test.each([
       requests.push(`${route} #${requests.filter((one) => one.startsWith(`${route} #`)).length}`);
       if (requests.at(-1) === failing) return faults[fault]!(response);
       const fixed =
-        url === "/v2/events/recent"
+        url === "/v2/events/recent?event_type=deployment_failed"
           ? ([200, cluster.published.map(({ data }) => data)] as const)
           : (served[route] ?? served[route.split("?")[0]!]);
       if (fixed) return response.writeHead(fixed[0]).end(JSON.stringify(fixed[1]));

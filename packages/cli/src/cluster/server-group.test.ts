@@ -85,3 +85,13 @@ test("splits a list of addresses, but not a password that contains a comma", () 
   expect(splitAddresses("a:1, http://ann:x,y@b:2,https://c")).toEqual(["a:1", "http://ann:x,y@b:2", "https://c"]);
   expect(splitAddresses("http://a:1,b:2")).toEqual(["http://a:1", "b:2"]);
 });
+
+test("a read leaves a server that has just responded and then hangs", async () => {
+  let isHung = false;
+  const [first, second] = [await server(() => (isHung ? undefined : 200)), await server(() => 200)];
+  const client = marathonAt(useServerGroup({ kind: "marathon", urls: [first.url, second.url] }), 600_000);
+  await client.info();
+  isHung = true;
+  await client.info();
+  expect(second.requests).toContain("GET /v2/info");
+});

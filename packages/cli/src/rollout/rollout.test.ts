@@ -25,7 +25,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
         "GET /v2/pods/pod::versions/v1": { id: "/pod", containers: [] },
         "GET /v2/apps?embed=apps.tasks": { apps: [] },
         "GET /v2/pods/::status": [],
-        "GET /v2/events/recent": events,
+        "GET /v2/events/recent?event_type=deployment_failed": events,
       };
       if (question === "GET /v2/apps/pod") response.statusCode = 404;
       response.end(JSON.stringify(answers[question] ?? { deploymentId: "e" }));

@@ -7,21 +7,22 @@ import { MissingAgentsWatch } from "./missing-agents-watch.ts";
 async function polled(responses: readonly (readonly [number, object])[]) {
   let [requests, polls, connections] = [0, 0, 0];
   const server = createServer((_, response) => {
-    const [status, body] = responses[requests++] ?? [500, {}];
-    response.writeHead(status).end(JSON.stringify(body));
+    const [status, body] = responses[requests++] ?? [];
+    polls = 0;
+    if (status) response.writeHead(status).end(JSON.stringify(body));
   });
   server.on("connection", () => connections++);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const events: unknown[] = [];
-  const masterUrl = (): string | undefined => (polls++ < responses.length ? url : undefined);
+  const masterUrl = (): string => (polls++, url);
   const watch = new MissingAgentsWatch({ masterUrl, authorization: undefined, feed: (event) => events.push(event) }, 1);
   onTestFinished(() => {
     watch.stop();
     server.close();
   });
   watch.start();
-  await vi.waitUntil(() => polls > responses.length, { timeout: 10_000 });
+  await vi.waitUntil(() => requests > responses.length || (requests > 0 && polls > 200), { timeout: 10_000 });
   return { events, requests, connections };
 }
 
@@ -49,4 +50,20 @@ test.each([
 ])("stops polling a master that %s", async (_, status) => {
   const response = [status, { slaves: [] }] as const;
   expect(await polled([response, response, response])).toEqual({ events: [], requests: 1, connections: 1 });
+});
+
+test("leaves a held request when another master leads", async () => {
+  const paths: unknown[] = [];
+  const server = createServer(({ url }, response) => paths.push(url) > 1 && response.end(JSON.stringify(missing)));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const masterUrl = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}/${paths.length > 0 ? "new" : "old"}`;
+  const watch = new MissingAgentsWatch({ masterUrl, authorization: undefined, feed: () => {} }, 1);
+  onTestFinished(() => {
+    watch.stop();
+    server.close();
+  });
+  watch.start();
+  await expect
+    .poll(() => paths.slice(0, 3))
+    .toEqual(["/old/slaves?view=missing&wait=missing", "/new/slaves?view=missing&wait=missing", "/new/slaves?view=missing"]);
 });

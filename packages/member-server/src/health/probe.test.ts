@@ -1,5 +1,7 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import { ConnectionPool } from "@mesolite/net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { probe } from "./probe.ts";
 
@@ -37,4 +39,19 @@ test("a lingering probe keeps its connection after the timeout, but does not cou
 
 test("a probe does not wait for the end of an oversized response", async () => {
   expect((await probeServer((socket) => socket.write(`HTTP/1.1 200 OK\r\n\r\n${"x".repeat(500_000)}`))).kind).toBe("responded");
+});
+
+test("a kept connection does not hide a daemon that has run out of descriptors", async () => {
+  const program = `import { openSync } from "node:fs"; import { listenHttp } from "@mesolite/net";
+    const leak = () => { try { for (let i = 0; i < 200; i++) openSync("/dev/null"); } catch {} };
+    const listener = ({ socket }, response) => { leak(); socket.on("close", leak); response.end(); };
+    console.log(String((await listenHttp({ host: "127.0.0.1", port: 0, listener })).port));`;
+  const script = 'ulimit -n 200; exec "$0" --input-type=module -e "$1"';
+  const daemon = spawn("sh", ["-c", script, process.execPath, program], { cwd: import.meta.dirname });
+  onTestFinished(() => void daemon.kill());
+  const address = { host: "127.0.0.1", port: Number(await once(daemon.stdout, "data")) };
+  const target = { address, pool: new ConnectionPool(), send: { method: "GET", path: "/" } };
+  const kind = async () => (await probe(target, new AbortController().signal)).kind;
+  expect(await kind()).toBe("responded");
+  await expect.poll(kind).toBe("failed");
 });

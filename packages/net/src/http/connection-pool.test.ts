@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { fetchText, openUrl } from "./open-url.ts";
 
 /** Starts a server that responds with its number of connections, and closes the connection on the listed requests. */
@@ -48,4 +48,15 @@ test("aborting a response that has arrived, but is unread, causes no unhandled e
   await response[Symbol.asyncIterator]().next();
   abort.abort();
   expect((await fetchText(url)).text).toBe("unread");
+});
+
+test("on request, a write uses a connection that has just worked, and is still never repeated", async () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const send = await setUp([5]);
+  const write = () => send("http", { json: "{}", reusesRecent: true });
+  expect([await send(), await write()]).toEqual(["1", "1"]);
+  now.mockReturnValue(5_000);
+  expect([await write(), await send()]).toEqual(["2", "2"]);
+  await expect(write()).rejects.toThrow("socket hang up");
 });
