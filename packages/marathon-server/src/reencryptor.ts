@@ -7,6 +7,7 @@ import type { EmbeddedBlobs } from "./artifacts/embedded-blobs.ts";
 import { acmeLabels } from "./certificates/encrypted-text.ts";
 
 const pollIntervalMs = 250;
+const singleKeyIntervalMs = 2_000;
 const retryDelayMs = 10_000;
 /** A batch is one step of the core and one commit. Each ciphertext counts as at least `minLength`. */
 const [maxBatchLength, minLength] = [2 ** 17, 2 ** 12];
@@ -105,7 +106,7 @@ export class Reencryptor {
       if (this.#keyIds.length > 1) {
         await this.#convertRecords();
         await this.#convertBlobs();
-      }
+      } else delayMs = singleKeyIntervalMs;
     } catch (error) {
       [this.#revision, delayMs] = [undefined, retryDelayMs];
       if (!this.#isStopped) this.#parts.log.warn(`Failed to re-encrypt the stored secrets, retrying: ${errorMessage(error)}`);

@@ -16,6 +16,8 @@ test("this Node.js can read and free a secure context", () => {
 test("this V8 knows the flags", () => {
   const flags = [
     "--no-parallel-scavenge",
+    "--optimize-for-size",
+    "--incremental-marking-soft-trigger=30",
     "--heap-growing-percent=30",
     "--semi-space-growth-factor=1",
     "--wasm-tiering-budget=9",

@@ -120,29 +120,23 @@ export function certificateOfContext({ context }: SecureContext): Buffer | undef
 
 type TuningFlag =
   | "--no-parallel-scavenge"
-  | `--${"heap-growing-percent" | "semi-space-growth-factor" | "wasm-tiering-budget"}=${number}`;
+  | `--${"" | "no-"}optimize-for-size`
+  | `--${"heap-growing-percent" | "incremental-marking-soft-trigger" | "semi-space-growth-factor" | "wasm-tiering-budget"}=${number}`;
 
 /** Applies to all threads. Fallback: V8 reports an unknown flag on standard error, and keeps its default. */
 export function tuneV8(flag: TuningFlag): void {
   setFlagsFromString(flag);
 }
 
-type Collect = (options: Readonly<Record<string, string>>) => void;
-let collect: Collect | undefined;
-
-function collector(): Collect {
-  if (!collect) setFlagsFromString("--expose-gc");
-  return (collect ??= (runInNewContext("globalThis.gc") as Collect | undefined) ?? ((): void => {}));
-}
+let collect: ((options: { readonly type: "minor" }) => void) | undefined;
 
 /** Fallback: V8 collects the garbage later. */
 export function collectYoungGarbage(): void {
-  collector()({ type: "minor" });
-}
-
-/** Returns all free pages of the heap to the system. Fallback, before Node.js 22: an ordinary full collection. */
-export function compactHeap(): void {
-  collector()({ type: "major", execution: "sync", flavor: "last-resort" });
+  if (!collect) {
+    setFlagsFromString("--expose-gc");
+    collect = (runInNewContext("globalThis.gc") as typeof collect) ?? ((): void => {});
+  }
+  collect({ type: "minor" });
 }
 
 /**

@@ -20,7 +20,8 @@ export function tuneHeap(): void {
   new PerformanceObserver(() => {
     const youngBytes = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
     const isSmall = youngBytes < 0.75 * maxYoungBytes; // The size doubles, and V8 may report slightly less than a power of two.
-    if (isSmall !== mayGrow) tuneV8(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
+    // The end of an idle period also resets the factor.
+    if (!isSmall || !mayGrow) tuneV8(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
     mayGrow = isSmall;
   }).observe({ entryTypes: ["gc"] });
 }

@@ -84,7 +84,7 @@ test.each([
     "GET /v2/apps?embed=apps.tasks",
     "GET /v2/pods/::status",
     "GET /v2/apps::summary",
-    "GET /v2/events/recent",
+    "GET /v2/events/recent?event_type=deployment_failed",
   ]);
 });
 
@@ -240,7 +240,7 @@ test("fails if the deployment was rolled back, even if the instance count is unc
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, []],
     "GET /v2/apps?embed=apps.tasks": () => [200, { apps: [{ id: "/web", instances: 1, tasks: [task] }] }],
-    "GET /v2/events/recent": () => [
+    "GET /v2/events/recent?event_type=deployment_failed": () => [
       200,
       [{ eventType: "deployment_failed", id: "d", reason: "the deployment did not finish within 60 s" }],
     ],

@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { pipeline, Readable } from "node:stream";
 import { isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
+import type { Pool } from "@mesolite/net/undici-pool";
 import type { Dispatcher } from "undici";
 
 type Forwarding = Pick<Dispatcher.RequestOptions, "headersTimeout" | "bodyTimeout" | "signal" | "reset"> & {
@@ -35,7 +36,7 @@ export class RequestForwarder {
    * A private pool. Once `fetch` has been called, undici's global one is Node's built-in one, which may treat a truncated response
    * as complete.
    */
-  #pool: Promise<Dispatcher> | undefined;
+  #pool: Promise<Pool> | undefined;
 
   /** @param tls default: the TLS settings of the process */
   constructor(connectTimeoutMs: number, tls?: Tls) {
@@ -49,8 +50,8 @@ export class RequestForwarder {
    */
   async send(incoming: IncomingMessage, forwarding: Forwarding): Promise<Dispatcher.ResponseData> {
     // Loaded lazily, because undici makes up half of a master's code and many daemons never forward a request.
-    this.#pool ??= import("undici").then(
-      ({ Agent }) => new Agent({ connect: undiciConnection(this.#connectTimeoutMs, { tls: this.#tls }) }),
+    this.#pool ??= import("@mesolite/net/undici-pool").then(({ openPools }) =>
+      openPools({ connect: undiciConnection(this.#connectTimeoutMs, { tls: this.#tls }) }),
     );
     const { method = "GET", url = "/" } = incoming;
     return (await this.#pool).request({
