@@ -45,7 +45,7 @@ const { output } = await build.write({
         test: /cli\/src\/(contexts\/(select|machine)-context|daemon\/require-linux|logs\/note)\.ts|member-server\/src\/machine\/layout\.ts/,
       },
       // Every command that contacts a cluster loads these clients together.
-      { name: "client", test: /packages\/client\/src\/(machine-names|mesos-client|node-transport)\.ts/ },
+      { name: "client", test: /packages\/client\/src\/(machine-names|marathon-client|mesos-client|node-transport)\.ts/ },
     ],
   },
   comments: false,

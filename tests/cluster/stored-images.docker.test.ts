@@ -114,7 +114,12 @@ async function checkLoading(kind) {
   const { send, push, images } = await startStore();
   const engine = new Engine(socket);
   let downloads = 0;
-  const loader = new ImageLoader(engine, { ...images, read: (...args) => (downloads++, images.read(...args)) });
+  const [scratch, log] = [scratchDir("loaded"), () => {}];
+  const exited = new RemoveLater(engine, 3_600_000, log);
+  const options = { file: `${scratch.path}/pulled.json`, headroom: 0, intervalMs: Infinity, excludedImages: [], onRemoved: log };
+  const gc = new ImageGc(engine, exited, options, log);
+  onTestFinished(() => gc.close().then(() => scratch.remove()));
+  const loader = new ImageLoader(engine, { ...images, read: (...args) => (downloads++, images.read(...args)) }, gc);
   onTestFinished(() => loader.close());
   const load = ({ reference }, role = "a") =>
     loader.ensure(reference, { frameworkId: "f", executorId: "e", roles: [role] }, () => {});
@@ -135,6 +140,7 @@ async function checkLoading(kind) {
   for (const name of [engineId, prefix, `a/web:${first.id}`, `web@${engineId}`])
     expect(await new ImagePuller(engine, () => ({})).find(parseImageName(name)), name).toBeUndefined();
 
+  await exited.add(docker(socket, "create", "--pull=never", tagOf(first), "/none"), Date.now());
   await send("a", "DELETE", "images/a/web:1");
   await loader.collect();
   expect(docker(socket, "images", "--format={{.Repository}}:{{.Tag}}")).toBe(tagOf(second));

@@ -218,6 +218,8 @@ test("an edit that would hide the data of a service shows Marathon's objection",
   await startApps(cluster.marathonUrl, [service("data")]);
   await volumeIn(cluster, "/shop/data", "in-use");
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fdb/configuration`);
+  await page.getByText("A Compose file defines this service").waitFor();
+  await page.getByRole("button", { name: "Show and edit" }).click();
   await page.getByLabel("JSON of the application").fill(JSON.stringify(service("other")));
   await page.getByRole("button", { name: "See the plan" }).click();
   const objection = page.getByText("/shop/db would no longer see the data at data, which is in the volume /shop/data");

@@ -35,6 +35,7 @@ export function convertRoute(callApi: (request: HttpRequest, target: string, bod
       workerData,
       resourceLimits,
       env: {},
+      execArgv: [],
     });
     threads++;
     try {
