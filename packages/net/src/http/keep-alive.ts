@@ -79,7 +79,7 @@ export function createKeepAliveServer(listener: RequestListener, { idleMs, heade
   const serve = unlessAbandoned(listener);
   const server = createServer(options, (request, response) => {
     limitBodyTime(request, response, bodyMs);
-    if (lacksDescriptors()) response.shouldKeepAlive = false;
+    if (lacksDescriptors()) response.setHeader("Connection", "close");
     serve(request, response);
   });
   server.on("timeout", (socket: Socket) => {

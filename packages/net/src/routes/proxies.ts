@@ -50,11 +50,11 @@ export async function throughProxy(
 export function overSocket(options: ConnectionOptions, signal: AbortSignal): RequestOptions {
   return {
     defaultPort: 443,
-    createConnection(_, done) {
+    createConnection(_, handOver) {
       const socket = connectTls(options).on("error", () => {});
       once(socket, "secureConnect", { signal }).then(
-        () => done(null, socket),
-        (error: Error) => done(error, socket.destroy()),
+        () => handOver(null, socket),
+        (error: Error) => handOver(error, socket.destroy()),
       );
       return undefined;
     },
