@@ -63,6 +63,7 @@ export class InvariantWatch {
   readonly #moves = new SafeMoves();
   #leaderTaskIds: ReadonlySet<string> = new Set();
   readonly #launchedTaskIds = new Set<string>();
+  readonly #expiries = new Map<string, number>();
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
   readonly #registry = new RegistryWrites();
   readonly #awaitedAgents = new AwaitedAgents();
@@ -150,6 +151,13 @@ export class InvariantWatch {
       this.#deployments.checkRecovered(event.recovered);
       this.#appHistory.checkRecovered(state);
     } else checkOverCapacity(state, this.#marathonTaskIds.get(node) ?? new Set());
+    for (const { id, atMs } of state.projects.expiries.all()) this.#expiries.set(id, atMs);
+    for (const [id, atMs] of this.#expiries) {
+      if (state.projects.expiries.get(id)) continue;
+      // A project that is due is removed without a request.
+      if (atMs <= nowMs + state.jobs.cron.aheadMs) operators.marathon.writes.markUncertain((key) => key.startsWith(`${id}/`));
+      this.#expiries.delete(id);
+    }
     checkOnePerAgent(state);
     checkExclusiveClaims(state);
     this.#deployments.stepped(state);

@@ -89,6 +89,8 @@ export function distantLaptop(): void {
   step("when the machine of the login URL dies, the commands and the SDK use the public address of another master", async () => {
     await on.a.powerOff();
     await poll(() => asDeployer(`exec ${app.id} -- cat index.html`)).toContain("hello\n");
+    // Until then, the master may still offer the dead machine.
+    await poll(() => asAdmin("agents")).toMatch(/unreachable/i);
     await expectFrameworkToRun();
   });
 }

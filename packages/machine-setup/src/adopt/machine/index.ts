@@ -1,5 +1,5 @@
 export { carriedFlags } from "./carried-flags.ts";
-export type { FoundDaemon, MachineSurvey, SettingFiles } from "./machine-survey.ts";
+export type { MachineSurvey, SettingFiles } from "./machine-survey.ts";
 export { refuseUnmanaged } from "./refuse-unmanaged.ts";
 export { restartDaemons, stopDaemons } from "./stop-daemons.ts";
 export { surveyLines } from "./survey-lines.ts";
