@@ -66,7 +66,8 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
   for (const { definition, parts = [definition], release } of requests)
     for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
   const started: StartedRequest[] = [];
-  const inProgress = options.wait && projects.length > 0 ? bestEffort(marathonAt(marathon).deployments.list()) : undefined;
+  const isUnchanged = projects.length > 0 && requests.every(({ forecast }) => forecast?.apps.length === 0);
+  const inProgress = options.wait && isUnchanged ? bestEffort(marathonAt(marathon).deployments.list()) : undefined;
   for (const request of requests) {
     const { definition, parts = [definition], release, forecast } = request;
     const stuck = force || !forecast?.deployments.length ? [] : (forecast.stuckServices ?? []);

@@ -5,7 +5,7 @@ import type { Duplex } from "node:stream";
 /** Less than the 30 s after which Mesolite's servers close an idle connection. */
 const maxIdleMs = 25_000;
 /** A connection that has worked within this time is as likely to work as a new one. */
-const recentMs = 1_000;
+const recentMs = 3_000;
 const maxIdlePerServer = 8;
 /** A daemon that asks thousands of agents keeps connections to only this many. */
 const maxServers = 256;
