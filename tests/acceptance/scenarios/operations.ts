@@ -77,7 +77,7 @@ export function operations(): void {
     expect(message).toMatchObject({
       kind: "jobFailed",
       team: "ops",
-      fix: expect.stringContaining("check the task logs"),
+      fix: expect.stringContaining("find out why the program exits"),
       cause: expect.stringContaining("status 3"),
       link: expect.toBeOneOf((["a", "b", "c"] as const).map((name) => `https://${addressOf(name)}:8443/ui/#/jobs/ops.dump`)),
     });
