@@ -9,7 +9,11 @@ const directory = process.argv[2];
 const [rounds, lines] = process.argv.slice(3).map(Number);
 const [mesolite, master, marathon] = [`${root}/bin/mesolite`, "--master=127.0.0.1:5050", "http://127.0.0.1:8080"];
 const start = (name, words) =>
-  startDaemon(`${name}.log`, process.execPath, [mesolite, ...words.split(" "), `--work_dir=${directory}/${name}`]);
+  startDaemon(`${name}.log`, process.execPath, [
+    mesolite,
+    ...words.split(" "),
+    `--${name === "marathon" ? "data" : "work"}_dir=${directory}/${name}`,
+  ]);
 
 async function timed(work) {
   const startMs = performance.now();
@@ -24,7 +28,7 @@ start("marathon", `marathon ${master} --http_address=127.0.0.1 --hostname=127.0.
 for (const n of [1, 2, 3])
   start(
     `agent${n}`,
-    `agent ${master} --ip=127.0.0.${n} --hostname=127.0.0.${n} --runtime_dir=${directory}/run${n} --isolation=posix/cpu,posix/mem --launcher=posix`,
+    `agent ${master} --ip=127.0.0.${n} --hostname=127.0.0.${n} --runtime_dir=${directory}/run${n} --isolation=posix/cpu,posix/mem`,
   );
 const text = "2027-01-01T00:00:00Z INFO request completed method=GET path=/api/orders/%.0f status=200 duration=12ms user=guest";
 const app = {
@@ -41,7 +45,7 @@ const logs = "$(find agent?/slaves -type f -regex '.*/stdout[.0-9]*')";
 await until(async () => (await sh(`tail -qn 1 ${logs} | grep -c declined`)).trim() === "3");
 const files = await sh(`sync; echo ${logs}`);
 
-const daemons = pidsMentioning(`--work_dir=${directory}/`).map((pid) => ({ pid, beforeMB: residentMB(pid) }));
+const daemons = pidsMentioning(`_dir=${directory}/`).map((pid) => ({ pid, beforeMB: residentMB(pid) }));
 if (daemons.length < 5) throw new Error("the daemons were not found");
 let grownMB = 0;
 setInterval(() => (grownMB = Math.max(grownMB, ...daemons.map(({ pid, beforeMB }) => residentMB(pid) - beforeMB))), 100);
