@@ -173,7 +173,8 @@ export class ImageGc {
     if (this.#pulled.get(image.id) !== image) return false; // The image has been launched since the run began.
     const current = await this.#inspect(image.id);
     if (!current || tagsOf(current).some((tag) => !image.tags.includes(tag))) return false;
-    const query = { all: "1", filters: JSON.stringify({ ancestor: [image.id] }) };
+    // Podman finds no container by an ID with the prefix.
+    const query = { all: "1", filters: JSON.stringify({ ancestor: [image.id, image.id.replace("sha256:", "")] }) };
     const containers = await this.#engine.call<readonly ListedContainer[]>({ method: "GET", path: "/containers/json", query });
     const exited = containers.flatMap(
       ({ Id, Names }) => [Id, ...Names.map((name) => name.slice(1))].find((key) => this.#exited.has(key)) ?? [],
