@@ -141,7 +141,12 @@ async function checkLoading(kind) {
     expect(await new ImagePuller(engine, () => ({})).find(parseImageName(name)), name).toBeUndefined();
 
   await exited.add(docker(socket, "create", "--pull=never", tagOf(first), "/none"), Date.now());
+  const withVolume = docker(socket, "create", "--pull=never", "--volume=/data", tagOf(first), "/none");
+  await exited.add(withVolume, Date.now());
   await send("a", "DELETE", "images/a/web:1");
+  await loader.collect();
+  expect(docker(socket, "volume", "ls", "-q")).not.toBe("");
+  await exited.addNow(withVolume);
   await loader.collect();
   expect(docker(socket, "images", "--format={{.Repository}}:{{.Tag}}")).toBe(tagOf(second));
   const container = docker(socket, "create", "--pull=never", tagOf(second), "/none");

@@ -97,7 +97,7 @@ const trafficPointSchema = object({
 });
 export type TrafficPoint = Infer<typeof trafficPointSchema>;
 
-/** What a proxy has counted for each service since it started. */
+/** A proxy's counters for each service since it started. */
 export interface TrafficCounts {
   readonly startedAtMs: number;
   readonly services: Readonly<Record<string, readonly [requests: number, errors: number, timed: number, seconds: number]>>;

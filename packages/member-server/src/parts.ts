@@ -1,4 +1,4 @@
-// What `machine-setup` shares with the daemon.
+// The modules that `machine-setup` shares with the daemon.
 export { type Contents } from "./backup/archive.ts";
 export { checkMastersLost } from "./backup/check-masters-lost.ts";
 export { unsignedWarning } from "./backup/encrypted-keys.ts";

@@ -5,7 +5,7 @@ import { type AttachedFiles, type ContinuousFile, firstLineSince, LineTimes } fr
 import type { LineSource, SearchContext } from "@mesolite/service";
 import { type LineFinder, maxSpans, type Span } from "./line-finder.ts";
 
-/** What the cursors of one search share. Only one of them reads at a time. */
+/** The shared state of the cursors of one search. Only one of them reads at a time. */
 export interface Search extends SearchContext {
   readonly files: AttachedFiles;
   readonly host: string;

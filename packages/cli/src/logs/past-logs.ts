@@ -65,7 +65,7 @@ export async function printPastLogs(
     else newest.push(...(record.lines ?? []));
   }
   await printAll(newest.toReversed());
-  // What precedes the oldest of the last lines was not asked for.
+  // The client did not request the period before the oldest of these lines.
   const fromMs = newest.length === last ? (newest.at(-1)?.atMs ?? Infinity) : 0;
   for (const text of gapTexts(gaps.filter((gap) => (gap.untilMs ?? Infinity) > fromMs))) note(text);
   if (hasEstimates && since !== undefined) note("some lines have no recorded time and may be older than --since");

@@ -32,6 +32,7 @@ interface ListedContainer {
   readonly Id: string;
   /** Each name begins with a slash. */
   readonly Names: readonly string[];
+  readonly Mounts?: readonly { readonly Type?: string }[] | null;
 }
 
 /** Without this limit, an app in a crash loop on a full disk would pull its image for every launch. */
@@ -115,8 +116,9 @@ export class ImageGc {
     );
   }
 
-  /** Removes an image with its exited containers, unless it is in use. @throws EngineError */
-  discard(imageId: string): Promise<void> {
+  /** Removes an image with its exited containers, unless it is in use or one of them has a Docker volume. @throws EngineError */
+  async discard(imageId: string): Promise<void> {
+    if ((await this.#containersOf(imageId)).some(({ Mounts }) => Mounts?.some(({ Type }) => Type === "volume"))) return;
     return this.#run(
       [],
       ({ id }) => id === imageId,
@@ -173,9 +175,7 @@ export class ImageGc {
     if (this.#pulled.get(image.id) !== image) return false; // The image has been launched since the run began.
     const current = await this.#inspect(image.id);
     if (!current || tagsOf(current).some((tag) => !image.tags.includes(tag))) return false;
-    // Podman finds no container by an ID with the prefix.
-    const query = { all: "1", filters: JSON.stringify({ ancestor: [image.id, image.id.replace("sha256:", "")] }) };
-    const containers = await this.#engine.call<readonly ListedContainer[]>({ method: "GET", path: "/containers/json", query });
+    const containers = await this.#containersOf(image.id);
     const exited = containers.flatMap(
       ({ Id, Names }) => [Id, ...Names.map((name) => name.slice(1))].find((key) => this.#exited.has(key)) ?? [],
     );
@@ -196,6 +196,12 @@ export class ImageGc {
     this.#pulled.delete(image.id);
     this.#options.onRemoved(name);
     return true;
+  }
+
+  #containersOf(imageId: string): Promise<readonly ListedContainer[]> {
+    // Podman finds no container by an ID with the prefix.
+    const query = { all: "1", filters: JSON.stringify({ ancestor: [imageId, imageId.replace("sha256:", "")] }) };
+    return this.#engine.call({ method: "GET", path: "/containers/json", query });
   }
 
   async #isShort(): Promise<boolean> {

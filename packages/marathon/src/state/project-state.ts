@@ -3,7 +3,7 @@ import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
 import { storeKeys } from "../store-keys.ts";
 
-/** What a stop has taken from an app. */
+/** The settings of a stopped app that `start` restores. */
 export type StoppedApp = Pick<App, "id" | "instances" | "onEveryAgent">;
 
 export interface Expiry {

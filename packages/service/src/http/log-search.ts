@@ -1,4 +1,4 @@
-/** What an agent's search of its logs and Marathon's search of all agents share: the query, the merge and the response. */
+/** The shared parts of the log searches of an agent and of Marathon: the query, the merge and the response. */
 import { once, setMaxListeners } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
