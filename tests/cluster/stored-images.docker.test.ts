@@ -140,7 +140,10 @@ async function checkLoading(kind) {
   for (const name of [engineId, prefix, `a/web:${first.id}`, `web@${engineId}`])
     expect(await new ImagePuller(engine, () => ({})).find(parseImageName(name)), name).toBeUndefined();
 
-  await exited.add(docker(socket, "create", "--pull=never", tagOf(first), "/none"), Date.now());
+  await exited.add(
+    docker(socket, "create", "--pull=never", `--volume=${scratch.path}:/data/`, tagOf(first), "/none"),
+    Date.now(),
+  );
   const withVolume = docker(socket, "create", "--pull=never", "--volume=/data", tagOf(first), "/none");
   await exited.add(withVolume, Date.now());
   await send("a", "DELETE", "images/a/web:1");
