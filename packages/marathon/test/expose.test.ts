@@ -147,6 +147,29 @@ describe("validation", () => {
   });
 });
 
+describe("the plan of an access rule", () => {
+  const login = { ...shop, basicAuth: { secret: "users" } };
+  const office = { ...shop, allow: ["10.0.0.0/8"] };
+  const warningsOf = (c, expose) =>
+    c.http("POST", "/v2/apply?dryRun=true", [sleepApp("/a", 2, { expose })]).json.apps[0].warningDetails ?? [];
+
+  it.each([
+    [[login], [{ code: "passwordWithoutHttps", claim: "shop.example.com/" }]],
+    [[{ ...login, redirectToHttps: true }], []],
+    [[office, { listen: 8081 }], [{ code: "portBypassesRule", claim: ":8081" }]],
+    [[office, { listen: 8081, allow: office.allow }], []],
+    [[office, { listen: "127.0.0.1:8081" }], []],
+    [[shop, { listen: 8081 }], []],
+  ])("warns of what weakens it: %j", (expose, warnings) => {
+    expect(warningsOf(cluster(), expose)).toMatchObject(warnings);
+  });
+
+  it("does not repeat a warning", () => {
+    const expose = [office, { listen: 8081 }];
+    expect(warningsOf(running(sleepApp("/a", 1, { expose })), expose)).toEqual([]);
+  });
+});
+
 describe("claims", () => {
   it("of another app are rejected, whether they come from expose or from labels", () => {
     const c = running(sleepApp("/a", 1, { expose: [shop, { listenPort: 5432 }] }));

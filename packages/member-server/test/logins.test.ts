@@ -78,3 +78,12 @@ test("revoking a session revokes its tokens and lists the remaining access, and 
     ["user dana", "user eve", "token own"],
   ]);
 });
+
+test("a password reset lists the user's tokens, which still work", async () => {
+  const { a } = await withFakeZooKeeper();
+  const root = a.client();
+  const { password } = await root.addUser({ name: "dana", role: "deployer", groups: ["/shop"] });
+  await a.client({ principal: "dana", secret: password }).call("POST /tokens", { body: { name: "ci" } });
+  await root.call("POST /tokens", { body: { name: "other", team: "shop" } });
+  expect((await root.resetPassword("dana")).remaining).toEqual([{ kind: "token", name: "ci" }]);
+});

@@ -232,3 +232,10 @@ test("does not suggest replacing data with an empty directory", () => {
   const state = convert({ web }, files).deployed({ state: "written", path: "index" });
   expect(convert({ web }, { "site/.gitkeep": "" }, state).paths[2]?.description).toMatch(/^data in the volume \S+$/);
 });
+
+test("warns of an env file in a mounted directory, until it is deployed", () => {
+  const [services, local] = [{ web: [".:/app:ro"] }, { main: "1", "api/.env.production": "A=1", ".env.example": "" }];
+  const first = convert(services, local);
+  expect(first.problems).toContain("the upload includes api/.env.production, which");
+  expect(convert(services, local, first.deployed()).problems).toBe("");
+});

@@ -218,3 +218,16 @@ test("lists in pages", async () => {
   const { next = "" } = await listArtifacts(store, "/t", "", () => true);
   expect(await listArtifacts(store, "/t", next, () => true)).toMatchObject({ artifacts: [{ path: "/t/2000" }], next: undefined });
 });
+
+test("a restore does not overwrite a file that was replaced meanwhile", async () => {
+  const { lead, a } = cluster();
+  const { store, put, get } = lead(a);
+  await put("/f", "old");
+  async function* slowly() {
+    await put("/f", "new");
+    yield Buffer.from("old");
+  }
+  const restoring = store.save({ path: "/f", data: slowly(), expected: { sha256: sha("old") }, isRestore: true });
+  await expect(restoring).rejects.toMatchObject({ status: 409 });
+  expect(await get("/f")).toBe("new");
+});
