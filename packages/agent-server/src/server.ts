@@ -43,6 +43,7 @@ import { agentSecrets } from "./secrets/agent-secrets.ts";
 import { containerEffects } from "./containers/container-effects.ts";
 import { AdoptedExecutors } from "./executors/adopted-executors.ts";
 import { openExecutorSocket } from "./executors/executor-socket.ts";
+import { rejectApacheVolumes } from "./work-dir/apache-volumes.ts";
 import { DiskReporter } from "./work-dir/disk-usage.ts";
 import { electedMaster, fixedMaster } from "./master-detection/master-finder.ts";
 import { isIdentityRemoved, writeIdentityLink } from "./work-dir/identity-link.ts";
@@ -102,6 +103,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const warn = (message: string): void => log.warn(message);
   const { workDir } = config;
   const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0 } = options;
+  await rejectApacheVolumes(workDir);
   if (repairsCheckpoint) await repair(options);
   const store = await server.openStore(`${workDir}/meta`, "work_dir");
   const checkpoint = repairsCheckpoint ? withIdentityCopy(store, workDir, warn) : store;
