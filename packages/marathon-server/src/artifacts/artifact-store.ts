@@ -38,6 +38,8 @@ export interface Upload {
   /** The size and the hash, as far as the client has declared them. */
   readonly expected?: Partial<Content>;
   readonly principal?: string | undefined;
+  /** Only returns lost content to its path. */
+  readonly isRestore?: true;
 }
 
 interface Saved {
@@ -147,10 +149,11 @@ export class ArtifactStore {
     }
   }
 
-  async #save({ path, data, expected = {}, principal }: Upload, diffId?: string): Promise<Saved> {
+  async #save({ path, data, expected = {}, principal, isRestore }: Upload, diffId?: string): Promise<Saved> {
     const { catalog, limits } = this;
     const check = ({ sizeBytes = 0, sha256 = "" }: Partial<Content>): void => {
-      const conflict = catalog.conflictOf(path);
+      const isReplaced = isRestore && catalog.get(path)?.sha256 !== expected.sha256;
+      const conflict = isReplaced ? `${path} has been replaced or deleted` : catalog.conflictOf(path);
       if (conflict !== undefined) throw new ArtifactProblem(409, conflict);
       requireCapacity(catalog, limits, path, sizeBytes, sha256);
     };

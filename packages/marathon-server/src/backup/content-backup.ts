@@ -150,14 +150,14 @@ export class ContentBackup {
       );
       for (const entry of await readdir(target, { recursive: true, withFileTypes: true })) {
         const [record, file] = [lost.get(entry.name), join(entry.parentPath, entry.name)];
-        // A user may have replaced or deleted the file meanwhile.
-        if (!record || !entry.isFile() || this.#store.catalog.get(record.path)?.sha256 !== record.sha256) continue;
+        if (!record || !entry.isFile()) continue;
         // Agents can write to the repository, so its content is verified like an upload.
         const data = { [Symbol.asyncIterator]: () => createReadStream(file)[Symbol.asyncIterator]() };
         await this.#store
-          .save({ path: record.path, data, expected: record, principal: record.uploadedBy })
+          .save({ path: record.path, data, expected: record, principal: record.uploadedBy, isRestore: true })
           .catch((error: unknown) => {
-            if (!failure) throw error;
+            // A user may have replaced or deleted the file meanwhile.
+            if (!failure && this.#store.catalog.get(record.path)?.sha256 === record.sha256) throw error;
           });
         await rm(file);
       }
