@@ -51,6 +51,11 @@ const planWarningSchema = union(
       },
       "A volume keeps its size, because its data does not fit in the requested size, or its agent has no room.",
     ),
+    object({ code: literal("passwordWithoutHttps"), claim: string("The route."), text }, "`basicAuth` works over plain HTTP."),
+    object(
+      { code: literal("portBypassesRule"), claim: string("The port."), text },
+      "A published port lacks a route's access rule.",
+    ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
     object(
       {

@@ -33,6 +33,7 @@ interface Content extends ProjectPath {
 const emptyDirectory: LocalEntry = { path: "", type: "directory", mode: 0o755 };
 /** Each path is compared with the others. */
 const maxPaths = 1000;
+const envFilePattern = /(^|\/)\.env(\.(?!example$|sample$|template$|dist$)[^/]+)?$/;
 
 export class LocalPaths {
   readonly #byApp: ReadonlyMap<string, readonly Mount[]>;
@@ -70,6 +71,7 @@ export class LocalPaths {
     if (!root) return undefined;
     const { key, volume } = root;
     const content = this.#contents.get(key) ?? (volume ? this.#volumeContent(root, volume) : this.#copiedContent(root));
+    if (!this.#contents.has(key)) this.#warnOfEnvFile(root, content);
     this.#contents.set(key, content);
     const subPath = volume?.isFile ? posix.basename(key) : below(key, source);
     const named = volume && { named: { name: volume.name, subPath, copyImage: false } };
@@ -130,6 +132,17 @@ export class LocalPaths {
       this.#project.problems.warn(
         mount.node,
         `the service stays on one machine and stops during updates, because it can write to ${[...new Set(sources)].join(" and ")}. If it only reads there, add ":ro"`,
+      );
+  }
+
+  /** The file stays in the upload, because many applications read it from their directory. */
+  #warnOfEnvFile({ key, node, volume }: Root, { upload, deployedSha256 }: Content): void {
+    if (volume?.isFile || upload?.sha256 === deployedSha256) return;
+    const found = upload?.entries.find(({ type, path }) => type === "file" && envFilePattern.test(path));
+    if (found)
+      this.#project.problems.warn(
+        node,
+        `the upload includes ${posix.join(key, found.path)}, which the service and all deployers of the team can read. If it is only for this computer, mount a directory without it`,
       );
   }
 

@@ -156,16 +156,16 @@ describe("the plan of an access rule", () => {
   it.each([
     [[login], [{ code: "passwordWithoutHttps", claim: "shop.example.com/" }]],
     [[{ ...login, redirectToHttps: true }], []],
-    [[office, { listen: 8081 }], [{ code: "portBypassesRule", claim: ":8081" }]],
-    [[office, { listen: 8081, allow: office.allow }], []],
-    [[office, { listen: "127.0.0.1:8081" }], []],
-    [[shop, { listen: 8081 }], []],
+    [[office, { listenPort: 7000 }], [{ code: "portBypassesRule", claim: ":7000" }]],
+    [[office, { listenPort: 7000, allow: office.allow }], []],
+    [[office, { listenPort: 7000, listenAddress: "127.0.0.1" }], []],
+    [[shop, { listenPort: 7000 }], []],
   ])("warns of what weakens it: %j", (expose, warnings) => {
     expect(warningsOf(cluster(), expose)).toMatchObject(warnings);
   });
 
   it("does not repeat a warning", () => {
-    const expose = [office, { listen: 8081 }];
+    const expose = [office, { listenPort: 7000 }];
     expect(warningsOf(running(sleepApp("/a", 1, { expose })), expose)).toEqual([]);
   });
 });

@@ -9,7 +9,6 @@ import { scheduleText } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
-import { newLabelIssuesOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
 import { withoutEnded } from "../state/completions.ts";
 import { sized, shownApp } from "../state/coverage.ts";
@@ -59,9 +58,7 @@ export function* summarizeChange(
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const [known, withheld = []] = [before, after].map((app) => (app ? withheldPrivileges(state.config, root, app) : []));
     const ofPolicy = isSameJson(known, withheld) ? [] : withheld;
-    const warnings = after
-      ? warningsOf(sized(state, after), root, { replacesAll, unchanged, labelIssues: newLabelIssuesOf(before, after), ofPolicy })
-      : [];
+    const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, unchanged, before, ofPolicy }) : [];
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,

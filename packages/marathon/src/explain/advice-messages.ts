@@ -88,6 +88,10 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
       return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":
       return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition requests ${warning.requestedMiB} MiB`;
+    case "passwordWithoutHttps":
+      return `browsers send the password of ${warning.claim} unencrypted. Add "tls", unless a load balancer in front provides HTTPS`;
+    case "portBypassesRule":
+      return `the port ${warning.claim} reaches the service without the access rule of its route. Remove it, or publish it on 127.0.0.1`;
     case "ignoredLabel":
       return labelIssueText(warning);
     default:

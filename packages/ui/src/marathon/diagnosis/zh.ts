@@ -442,6 +442,8 @@ export const warning = renderer<PlanWarning, "code">("code", {
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
     `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会调整为定义中的 ${mib(requestedMiB)}`,
+  passwordWithoutHttps: ({ claim }) => `浏览器会以明文发送 ${claim} 的密码。请添加“tls”，除非前置的负载均衡器已提供 HTTPS`,
+  portBypassesRule: ({ claim }) => `端口 ${claim} 可绕过路由的访问规则访问该服务。请移除它，或仅在 127.0.0.1 上发布`,
   ignoredLabel,
 });
 
