@@ -1,6 +1,6 @@
 /** A backup of format 1, from `mesolite backup`. Its keys are placeholders. */
 import { readFileSync } from "node:fs";
-import { decodeArchive, seedFromBackup } from "@mesolite/member-server";
+import { decodeArchive, openWithPassphrase, seedFromBackup } from "@mesolite/member-server";
 import { expect, test } from "vitest";
 import { agents, FakeCluster } from "../../packages/marathon/test/fake-cluster.ts";
 import { World } from "../../packages/master/test/kit/world.ts";
@@ -32,6 +32,16 @@ test("every truncation, every changed byte and a wrong passphrase are reported",
     const changed = archive.map((byte, i) => (i === at ? byte ^ 1 : byte));
     await expect(decodeArchive(changed)).rejects.toMatchObject({ code: "invalidBackup" });
   }
-  await expect(decodeArchive(Buffer.from("mesolite-backup 2\n"))).rejects.toThrow("Upgrade Mesolite");
+  await expect(decodeArchive(Buffer.from("mesolite-backup 3\n"))).rejects.toThrow("Upgrade Mesolite");
   await expect(seedFromBackup(archive, "wrong horse")).rejects.toMatchObject({ code: "wrongPassphrase" });
+});
+
+test("the same backup opens in format 2", async () => {
+  const [plain, encrypted] = await Promise.all(
+    [archive, readFileSync(new URL("cluster-backup/format-2.backup", import.meta.url))].map((bytes) =>
+      openWithPassphrase(bytes, "correct horse"),
+    ),
+  );
+  const { state, marathon, master } = plain.backup;
+  expect(encrypted).toMatchObject({ keys: plain.keys, backup: { isEncrypted: true, state, marathon, master } });
 });

@@ -354,7 +354,7 @@ export const clusterApiOperations = {
     access: "principal",
     summary: "Replace a password with a generated one; only for administrators and that user",
     params: user,
-    response: cluster.newUserSchema,
+    response: cluster.resetUserSchema,
     errors: ["notFound"],
   },
 
@@ -374,6 +374,7 @@ export const clusterApiOperations = {
     path: "/backup",
     access: "admin",
     summary: "Download a backup with the cluster's keys, which are encrypted under a passphrase",
+    query: { encrypt: boolean("Also encrypt the rest of the file. Versions before 0.5.0 cannot read it.").default(false) },
     body: backupRequestSchema,
     response: archive,
     errors: ["notFound", "invalidBackup", "conflict"],

@@ -2,6 +2,7 @@
 import { linkReportSchema, networkStatusSchema } from "./cluster-link.ts";
 import { installationSchema, upgradeSchema } from "./cluster-upgrade.ts";
 import { evacuationSchema } from "./evacuations.ts";
+import { lastingAccessSchema } from "./logins.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 export * from "./cluster-link.ts";
@@ -71,6 +72,11 @@ export type UserRequest = Infer<typeof userRequestSchema>;
 
 export const newUserSchema = userSchema.extend({ password: string("The generated password. It is returned only once.") });
 export type NewUser = Infer<typeof newUserSchema>;
+
+export const resetUserSchema = newUserSchema.extend({
+  remaining: array(lastingAccessSchema, "The user's tokens, join tokens and channels, which still work.").optional(),
+});
+export type ResetUser = Infer<typeof resetUserSchema>;
 
 export const joinTokenSchema = object(
   {

@@ -13,7 +13,7 @@ export const sessionFields = {
 const sessionSchema = object({ ...sessionFields, user: string("The user name.") }, "A login that expires.");
 export type Session = Infer<typeof sessionSchema>;
 
-const accessSchema = object(
+export const lastingAccessSchema = object(
   {
     kind: enumOf(["token", "joinToken", "user", "channel", "frameworkSecret"], "What gives the access."),
     name: string("Its name or ID."),
@@ -23,11 +23,11 @@ const accessSchema = object(
 const endedSessionSchema = object(
   {
     revoked: array(
-      accessSchema,
+      lastingAccessSchema,
       "The tokens and join tokens that the session created, and the framework secrets that it fetched.",
     ),
     remaining: array(
-      accessSchema,
+      lastingAccessSchema,
       "The users whose password the session set, and its user's channels, other tokens and other join tokens.",
     ),
   },

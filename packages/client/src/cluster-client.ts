@@ -12,6 +12,7 @@ import type {
   MachineReport,
   NewJoinToken,
   NewUser,
+  ResetUser,
   ObjectSchema,
   Removal,
   User,
@@ -108,7 +109,7 @@ export class ClusterClient {
   }
 
   /** Replaces the user's password with a newly generated one. */
-  resetPassword(name: string, options?: CallOptions): Promise<NewUser> {
+  resetPassword(name: string, options?: CallOptions): Promise<ResetUser> {
     return this.call("POST /users/{name}/password", { ...options, params: { name } });
   }
 

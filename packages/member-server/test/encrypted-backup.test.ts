@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { withFakeZooKeeper } from "./test-cluster.ts";
+import { openBackup } from "../src/backup/restore.ts";
 import { decodeArchive } from "../src/backup/archive.ts";
-import { openWithKeys, openWithPassphrase, signedArchive } from "../src/backup/encrypted-keys.ts";
+import { openWithPassphrase, signedArchive } from "../src/backup/encrypted-keys.ts";
 
 test("an encrypted backup opens only with its passphrase, or with present or retired keys of its cluster", async () => {
   const { a } = await withFakeZooKeeper();
@@ -19,6 +20,8 @@ test("an encrypted backup opens only with its passphrase, or with present or ret
   await expect(openWithPassphrase(archive, "other")).rejects.toMatchObject({ code: "wrongPassphrase" });
   expect((await openWithPassphrase(archive, "passphrase")).backup.marathon.get("app").equals(value)).toBe(true);
   const rotated = { ...keys, rootKey: randomBytes(32).toString("base64") };
-  await expect(openWithKeys(archive, rotated)).rejects.toThrow("cannot be decrypted");
-  expect((await openWithKeys(archive, { ...rotated, retired: [keys] })).state.name).toBe(state.name);
+  const open = (own, current = state) => openBackup({ keys: own, store: { current } }, archive);
+  await expect(open(rotated, { ...state, clusterId: "other" })).rejects.toMatchObject({ code: "wrongCluster" });
+  await expect(open(rotated)).rejects.toThrow("cannot be decrypted");
+  expect((await open({ ...rotated, retired: [keys] })).state.name).toBe(state.name);
 });

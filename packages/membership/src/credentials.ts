@@ -83,6 +83,14 @@ function credentialsOf(state: ClusterState, nowMs: number): readonly Credential[
   ];
 }
 
+function listed(credentials: readonly Credential[]): Access[] {
+  return credentials.map(({ kind, name }) => ({ kind, name }));
+}
+
+export function accessCreatedBy(state: ClusterState, user: string, nowMs: number): Access[] {
+  return listed(credentialsOf(state, nowMs).filter(({ createdBy }) => createdBy === user));
+}
+
 /** @param newSecret returns another password for a framework account, whose password is its secret */
 export function revokeSession(
   before: ClusterState,
@@ -105,7 +113,6 @@ export function revokeSession(
   };
   const isRevoked = (one: Credential): boolean => one.sessions.includes(id) && !one.outlastsRevocation;
   const isRelated = (one: Credential): boolean => one.sessions.includes(id) || one.createdBy === user;
-  const listed = (credentials: readonly Credential[]): Access[] => credentials.map(({ kind, name }) => ({ kind, name }));
   const revoked = listed(credentialsOf(before, nowMs).filter(isRevoked));
   return { state, ended: { revoked, remaining: listed(credentialsOf(state, nowMs).filter(isRelated)) } };
 }

@@ -13,7 +13,7 @@ const timeoutMs = 600_000;
 
 const backupHelp = `
 The file contains apps, pods, jobs, secrets, quota, weights, the maintenance schedule, users, machines and the cluster's keys, but
-no persistent volumes. The keys are encrypted under a passphrase, which comes from --passphrase-file, MESOLITE_BACKUP_PASSPHRASE or
+no persistent volumes. The file is encrypted under a passphrase, which comes from --passphrase-file, MESOLITE_BACKUP_PASSPHRASE or
 a prompt. "mesolite init --restore" needs that passphrase.
 
 Examples

@@ -5,7 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { bytesText } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { ClusterClient } from "@mesolite/client";
-import { decodeArchive, decryptKeys } from "@mesolite/member-server";
+import { openWithPassphrase } from "@mesolite/member-server";
 import { syncDirectory } from "@mesolite/runtime/replace-file";
 import { CommandError } from "../report.ts";
 import { type Listing, table } from "../terminal/listing.ts";
@@ -24,18 +24,19 @@ export async function backUp(client: ClusterClient, file: string, options: Backu
   const { force, from } = options;
   await checkTarget(file, force);
   const passphrase = await newPassphrase(options);
-  const archive = await buffer(await client.download("POST /backup", { body: { passphrase, from }, isReadOnly: true }));
+  const request = { body: { passphrase, from }, query: { encrypt: true }, isReadOnly: true };
+  const archive = await buffer(await client.download("POST /backup", request));
   const draft = `${file}.${randomUUID()}.draft`;
   try {
     await writeFile(draft, archive, { flag: "wx", mode: 0o600, flush: true });
-    const backup = await decodeArchive(await readFile(draft));
-    await decryptKeys(backup, passphrase);
+    const { backup } = await openWithPassphrase(await readFile(draft), passphrase);
     await (force ? rename(draft, file) : renameIfAbsent(draft, file));
     await syncDirectory(dirname(file)).catch(() => {}); // Some file systems cannot sync a directory.
     const subject = `the cluster ${backup.state.name} as of ${timeText(backup.createdAtMs)}`;
     await print(
       `Wrote and verified ${file} (${bytesText(archive.length)}): ${subject}.\nKeep the passphrase: "mesolite init --restore" needs it.\n`,
     );
+    if (!backup.isEncrypted) await print("Only the keys and secrets are encrypted, because the cluster is older than 0.5.0.\n");
     if ([...backup.marathon.keys()].some((key) => key.startsWith("artifacts/")))
       await print(
         "The backup has the names of artifacts, images and large project files, but not their content. Keep the originals.\n",

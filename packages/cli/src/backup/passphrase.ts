@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { minPassphraseLength } from "@mesolite/api";
-import { decodeArchive } from "@mesolite/member-server";
+import { summarizeArchive } from "@mesolite/member-server";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
@@ -13,7 +13,7 @@ export interface PassphraseOptions {
 
 /** Returns the passphrase for a new backup. A terminal prompts twice. */
 export async function newPassphrase(options: PassphraseOptions): Promise<string> {
-  const prompts = ["Passphrase for the cluster's keys: ", "Repeat the passphrase: "];
+  const prompts = ["Passphrase for the backup: ", "Repeat the passphrase: "];
   const [passphrase = "", repeated = passphrase] = await readPassphrase(options, prompts);
   if (passphrase !== repeated) throw new CommandError("The passphrases differ. No backup was made");
   if (passphrase.length < minPassphraseLength)
@@ -23,7 +23,7 @@ export async function newPassphrase(options: PassphraseOptions): Promise<string>
 
 /** Returns the passphrase for an existing backup. A damaged backup is reported before the prompt. */
 export async function passphraseFor(archive: Uint8Array, options: PassphraseOptions): Promise<string> {
-  const { hasRecoveryPassphrase } = await decodeArchive(archive);
+  const { hasRecoveryPassphrase } = await summarizeArchive(archive);
   const prompt = hasRecoveryPassphrase ? "The cluster's recovery passphrase: " : "Passphrase of the backup: ";
   const [passphrase = ""] = await readPassphrase(options, [prompt]);
   return passphrase;

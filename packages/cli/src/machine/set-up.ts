@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { services } from "@mesolite/cluster/services";
 import {
-  decodeArchive,
+  summarizeArchive,
   type Layout,
   layoutOf,
   readMachineConfig,
@@ -133,7 +133,7 @@ function backupFile(file: string, options: InitOptions): BackupFile {
     async summary() {
       // The command that restored a machine also restarts it with `--foreground`, so the file may have been deleted by now.
       const backup = await readArchive(file)
-        .then(decodeArchive)
+        .then(summarizeArchive)
         .catch(() => undefined);
       return backup && { clusterId: backup.state.clusterId, createdAtMs: backup.createdAtMs };
     },
@@ -173,7 +173,7 @@ function backupRepository(source: string, options: InitOptions): BackupFile | un
 
 /** A master has the passphrase of its cluster's scheduled backups. */
 async function storedPassphraseFile(archive: Uint8Array, { backupPassphrase }: Layout): Promise<string | undefined> {
-  return existsSync(backupPassphrase) && (await decodeArchive(archive)).hasRecoveryPassphrase ? backupPassphrase : undefined;
+  return existsSync(backupPassphrase) && (await summarizeArchive(archive)).hasRecoveryPassphrase ? backupPassphrase : undefined;
 }
 
 async function firstLineOfInput(): Promise<string> {

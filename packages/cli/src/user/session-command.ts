@@ -35,14 +35,19 @@ const accessKinds = {
   frameworkSecret: { noun: "framework secret of", remedy: "user reset" },
 };
 
-function accessText({ revoked, remaining }: EndedSession): string {
+/** Lists access that outlasts a session or a password, with the commands that end it. */
+export function remainingText(introduction: string, remaining: EndedSession["remaining"]): string {
   const rows = remaining.map(({ kind, name }) => [
     `  ${accessKinds[kind].noun} ${name}`,
     `mesolite ${accessKinds[kind].remedy} ${name}`,
   ]);
+  return rows.length > 0 ? `${introduction} the following, which still work:\n${columns(rows)}` : "";
+}
+
+function accessText({ revoked, remaining }: EndedSession): string {
   return [
     ...revoked.map(({ kind, name }) => `Revoked the ${accessKinds[kind].noun} ${name}, which the session obtained.\n`),
-    rows.length > 0 ? `Its user also created the following, which still work:\n${columns(rows)}` : "",
+    remainingText("Its user also created", remaining),
     "If the session was stolen, check the audit log for changed apps and settings, joined machines, and downloaded credentials.\n",
   ].join("");
 }

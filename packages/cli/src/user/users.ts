@@ -13,6 +13,7 @@ import { CommandError } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
 import { showListing } from "../terminal/listing.ts";
 import { cleanText, print, writeErr } from "../terminal/print.ts";
+import { remainingText } from "./session-command.ts";
 
 interface UserOptions {
   readonly json?: true;
@@ -91,6 +92,7 @@ export async function resetPassword(command: Command): Promise<void> {
   const user = await applied(client.resetPassword(name));
   await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
   storePassword(command, user);
+  writeErr(remainingText(`If the old password has leaked, check that ${user.name} created`, user.remaining ?? []));
 }
 
 /** Contacts no server, because the result is derived from the caller's own password. */

@@ -8,6 +8,9 @@
  *
  * The header's `mac` authenticates the blocks and the other fields of the header. Releases before 0.4.0 ignore it.
  *
+ * In format 2, each block is also encrypted, and the header names the cluster. It is for files that leave a master, because releases
+ * before 0.5.0 cannot read it.
+ *
  * Blocks are small, so that neither reading nor writing blocks the event loop.
  */
 import { createHash } from "node:crypto";
@@ -19,6 +22,7 @@ import { errorMessage } from "@mesolite/base/error-message";
 import { storeKeys } from "@mesolite/marathon";
 import { type ClusterState, validate, validateClusterState } from "@mesolite/membership";
 import { forEachInSlices } from "@mesolite/runtime";
+import type { SecretBox } from "@mesolite/service";
 import { BackupError } from "./backup-error.ts";
 
 export type Contents = ReadonlyMap<string, Uint8Array>;
@@ -35,6 +39,13 @@ export interface Backup {
   readonly hasRecoveryPassphrase: boolean;
   /** Set by `decodeArchive`, unless the backup is from a release that did not sign them. */
   readonly signature?: { readonly digest: Buffer; readonly mac: string } | undefined;
+  /** Set by `decodeArchive` for format 2. */
+  readonly isEncrypted?: boolean;
+}
+
+/** The part of a backup that is readable without a key. */
+export interface BackupSummary extends Pick<Backup, "createdAtMs" | "encryptedKeys" | "hasRecoveryPassphrase"> {
+  readonly state: Pick<ClusterState, "clusterId" | "name">;
 }
 
 export const maxArchiveBytes = 128 * 2 ** 20;
@@ -52,6 +63,7 @@ const maxStateBytes = 2 ** 21;
 
 export const archivePrefix = "mesolite-backup ";
 const firstLine = Buffer.from(`${archivePrefix}1\n`);
+const encryptedFirstLine = Buffer.from(`${archivePrefix}2\n`);
 const sizeBytes = 6;
 const hashBytes = 32;
 const framesAt = firstLine.length + sizeBytes;
@@ -62,13 +74,15 @@ const headerSchema = object({
   passphrase: string(),
   definitions: integer().optional(),
   mac: string().optional(),
+  cluster: object({ clusterId: string(), name: string() }).optional(),
 });
 
-/** @throws BackupError if the archive would be too large to restore */
-export async function encodeArchive(backup: Backup, sign?: (digest: Buffer) => string): Promise<Buffer> {
+/** @param box selects format 2 @throws BackupError if the archive would be too large to restore */
+export async function encodeArchive(backup: Backup, sign?: (digest: Buffer) => string, box?: SecretBox): Promise<Buffer> {
   const { createdAtMs, encryptedKeys } = backup;
   const passphrase = backup.hasRecoveryPassphrase ? "recovery" : "operator";
-  const header = { createdAtMs, encryptedKeys, passphrase, definitions: await countDefinitions(backup.marathon) };
+  const cluster = box && { clusterId: backup.state.clusterId, name: backup.state.name };
+  const header = { createdAtMs, encryptedKeys, passphrase, definitions: await countDefinitions(backup.marathon), cluster };
   const size = Buffer.alloc(sizeBytes);
   const blocks: Uint8Array[] = [];
   // A restored cluster must not resume an old upgrade, or accept a session that has been revoked since.
@@ -81,10 +95,16 @@ export async function encodeArchive(backup: Backup, sign?: (digest: Buffer) => s
   let contentBytes = 0;
   for (const block of blocksOf(sections)) {
     contentBytes += block.length;
-    blocks.push(...framed(await promisify(gzip)(block)));
+    const compressed = await promisify(gzip)(block);
+    blocks.push(...framed(box?.encrypt(compressed) ?? compressed));
   }
   const mac = sign?.(await digestOf(header, blocks));
-  const pieces = [firstLine, size, ...framed(Buffer.from(JSON.stringify({ ...header, mac }))), ...blocks];
+  const pieces = [
+    box ? encryptedFirstLine : firstLine,
+    size,
+    ...framed(Buffer.from(JSON.stringify({ ...header, mac }))),
+    ...blocks,
+  ];
   const total = pieces.reduce((sum, piece) => sum + piece.length, hashBytes);
   const records = sections.reduce((sum, section) => sum + section.size, 0);
   if (total > maxArchiveBytes || contentBytes > maxContentBytes || records > maxRecords)
@@ -96,14 +116,27 @@ export async function encodeArchive(backup: Backup, sign?: (digest: Buffer) => s
   return Buffer.concat([...pieces, await hashOf(pieces)]);
 }
 
-/** Verifies and parses an archive. @throws BackupError `invalidBackup` */
-export async function decodeArchive(bytes: Uint8Array): Promise<Backup> {
-  const frames = await verifiedFrames(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+/** Verifies an archive as far as that is possible without a key. @throws BackupError `invalidBackup` */
+export async function summarizeArchive(bytes: Uint8Array): Promise<BackupSummary> {
+  return summaryOf((await verifiedHeader(bytes)).header) ?? decodeArchive(bytes);
+}
+
+function summaryOf({ cluster, createdAtMs, encryptedKeys, passphrase }: Infer<typeof headerSchema>): BackupSummary | undefined {
+  return cluster && { state: cluster, createdAtMs, encryptedKeys, hasRecoveryPassphrase: passphrase === "recovery" };
+}
+
+/** Verifies and parses an archive. @param boxFor provides the keys of format 2 @throws BackupError `invalidBackup` */
+export async function decodeArchive(
+  bytes: Uint8Array,
+  boxFor?: (summary: BackupSummary) => SecretBox | Promise<SecretBox>,
+): Promise<Backup> {
+  const { header, frames } = await verifiedHeader(bytes);
+  const summary = summaryOf(header);
+  const box = summary && (await boxFor?.(summary));
   try {
-    const header = readHeader(frames);
     const { createdAtMs, encryptedKeys, passphrase, mac } = header;
     const signature = mac === undefined ? undefined : { mac, digest: await digestOf(header, [frames.rest]) };
-    const [cluster, marathon, master] = await readSections(frames);
+    const [cluster, marathon, master] = await readSections(frames, (block) => (summary ? box?.decrypt(block) : block));
     const stateBytes = cluster.get(stateKey);
     if (stateBytes && stateBytes.length > maxStateBytes) throw new Error("its cluster state is too large");
     const state = validateClusterState(JSON.parse(stateBytes?.toString() ?? "null"));
@@ -116,6 +149,7 @@ export async function decodeArchive(bytes: Uint8Array): Promise<Backup> {
       encryptedKeys,
       hasRecoveryPassphrase: passphrase === "recovery",
       signature,
+      isEncrypted: summary !== undefined,
     };
   } catch (error) {
     throw invalid(`The backup is invalid: ${errorMessage(error)}`);
@@ -139,6 +173,15 @@ export function recordedDefinitions(start: Buffer): number | undefined {
   }
 }
 
+async function verifiedHeader(bytes: Uint8Array): Promise<{ header: Infer<typeof headerSchema>; frames: Reader }> {
+  const frames = await verifiedFrames(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  try {
+    return { header: readHeader(frames), frames };
+  } catch (error) {
+    throw invalid(`The backup is invalid: ${errorMessage(error)}`);
+  }
+}
+
 function readHeader(frames: Reader): Infer<typeof headerSchema> {
   const frame = frames.frame();
   if (frame.length > maxHeaderBytes) throw new Error("its header is too large");
@@ -149,11 +192,16 @@ function readHeader(frames: Reader): Infer<typeof headerSchema> {
 
 type Section = Map<string, Buffer>;
 
-async function readSections(frames: Reader): Promise<readonly [Section, Section, Section]> {
+async function readSections(
+  frames: Reader,
+  decrypt: (block: Buffer) => Uint8Array | undefined,
+): Promise<readonly [Section, Section, Section]> {
   const sections: readonly [Section, Section, Section] = [new Map(), new Map(), new Map()];
   let [contentBytes, count] = [0, 0];
   while (!frames.isAtEnd) {
-    const block = await promisify(gunzip)(frames.frame(), { maxOutputLength: maxBlockBytes, chunkSize: blockBytes });
+    const compressed = decrypt(frames.frame());
+    if (!compressed) throw new Error("it cannot be decrypted with the cluster's keys");
+    const block = await promisify(gunzip)(compressed, { maxOutputLength: maxBlockBytes, chunkSize: blockBytes });
     contentBytes += block.length;
     if (block.length < blockBytes && !frames.isAtEnd) throw new Error("a block is too small");
     if (contentBytes > maxContentBytes) throw new Error("it is larger than 1 GiB after decompression");
@@ -170,7 +218,7 @@ async function readSections(frames: Reader): Promise<readonly [Section, Section,
 
 async function verifiedFrames(archive: Buffer): Promise<Reader> {
   const start = archive.subarray(0, firstLine.length);
-  if (!start.equals(firstLine.subarray(0, start.length))) {
+  if (![firstLine, encryptedFirstLine].some((line) => start.equals(line.subarray(0, start.length)))) {
     const format = new RegExp(`^${archivePrefix}(\\d+)\n`).exec(archive.toString("latin1", 0, 32))?.[1];
     if (format === undefined) throw invalid("The file is not a backup from `mesolite backup`, or its first bytes are damaged");
     throw invalid(`The backup has format ${format}, which this version of Mesolite cannot read. Upgrade Mesolite`);

@@ -1,4 +1,4 @@
-/** Encrypts the cluster's keys with AES-256-GCM, under a key that scrypt derives from a passphrase, and signs backups with them. */
+/** Encrypts the cluster's keys with AES-256-GCM, under a key that scrypt derives from a passphrase, and protects backups with them. */
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from "node:crypto";
 import { clusterKeysSchema } from "@mesolite/api";
 import { validate } from "@mesolite/membership";
@@ -6,7 +6,7 @@ import { SecretBox } from "@mesolite/service";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
 import { knownKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys, RootKeys } from "../machine/machine-config.ts";
-import { type Backup, encodeArchive } from "./archive.ts";
+import { type Backup, type BackupSummary, decodeArchive, encodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 
 /** Part of format 1. One derivation needs 64 MiB, and runs in Node.js's thread pool. */
@@ -28,20 +28,28 @@ export const unsignedWarning =
 /** Follows the JSON of the keys, where releases before 0.4.0 ignore it. It shows that a signature was removed. */
 const signedMark = "\n";
 
-/** @param passphrase the default is the recovery passphrase */
+/** @param passphrase the default is the recovery passphrase @param encryptsAll otherwise only the keys are encrypted */
 export async function signedArchive(
   snapshot: Omit<Backup, "encryptedKeys" | "hasRecoveryPassphrase">,
   { ...keys }: ClusterKeys,
   passphrase?: string,
+  encryptsAll = false,
 ): Promise<Buffer> {
   const encryptedKeys = await encryptText(
     JSON.stringify(keys) + signedMark,
     snapshot.state.clusterId,
     passphrase ?? recoveryPassphrase(keys),
   );
-  return encodeArchive({ ...snapshot, encryptedKeys, hasRecoveryPassphrase: passphrase === undefined }, (digest) =>
-    macOf(keys, digest),
+  return encodeArchive(
+    { ...snapshot, encryptedKeys, hasRecoveryPassphrase: passphrase === undefined },
+    (digest) => macOf(keys, digest),
+    encryptsAll ? contentBox(keys) : undefined,
   );
+}
+
+export function contentBox(keys: ClusterKeys): SecretBox {
+  const keyOf = (one: RootKeys): Buffer => derivedKey(one, "backup-contents");
+  return new SecretBox(keyOf(keys), knownKeys(keys).slice(1).map(keyOf));
 }
 
 /** @param isRequired whether the backup is known to have had a signature @throws BackupError `invalidBackup` */
@@ -87,7 +95,26 @@ export async function decryptText(base64: string, associatedData: string, passph
 }
 
 /** Also checks the signature. @throws BackupError `wrongPassphrase` or `invalidBackup` */
-export async function decryptKeys(backup: Backup, passphrase: string): Promise<ClusterKeys> {
+export async function openWithPassphrase(
+  archive: Uint8Array,
+  passphrase: string,
+): Promise<{ backup: Backup; keys: ClusterKeys }> {
+  let decrypted: DecryptedKeys | undefined;
+  const backup = await decodeArchive(archive, async (summary) => {
+    decrypted = await decryptKeys(summary, passphrase);
+    return contentBox(decrypted.keys);
+  });
+  const { keys, wasSigned } = decrypted ?? (await decryptKeys(backup, passphrase));
+  checkSignature(backup, keys, wasSigned);
+  return { backup, keys };
+}
+
+interface DecryptedKeys {
+  readonly keys: ClusterKeys;
+  readonly wasSigned: boolean;
+}
+
+async function decryptKeys(backup: BackupSummary, passphrase: string): Promise<DecryptedKeys> {
   const text = await decryptText(backup.encryptedKeys, backup.state.clusterId, passphrase);
   if (!text) {
     const expected = backup.hasRecoveryPassphrase
@@ -97,8 +124,7 @@ export async function decryptKeys(backup: Backup, passphrase: string): Promise<C
   }
   const keys = validate(clusterKeysSchema, JSON.parse(text));
   if (!keys.ok) throw new BackupError("invalidBackup", `The keys in the backup are invalid: ${keys.error}`);
-  checkSignature(backup, keys.value as ClusterKeys, text.endsWith(signedMark));
-  return keys.value as ClusterKeys;
+  return { keys: keys.value as ClusterKeys, wasSigned: text.endsWith(signedMark) };
 }
 
 function boxOf(passphrase: string, salt: Uint8Array): Promise<SecretBox> {

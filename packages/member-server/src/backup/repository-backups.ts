@@ -16,9 +16,9 @@ import {
   signedTags,
 } from "@mesolite/service";
 import type { ClusterKeys } from "../machine/machine-config.ts";
-import { countDefinitions, decodeArchive } from "./archive.ts";
+import { countDefinitions } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
-import { decryptKeys, decryptText, encryptText, recoveryPassphrase, signedArchive } from "./encrypted-keys.ts";
+import { decryptText, encryptText, openWithPassphrase, recoveryPassphrase, signedArchive } from "./encrypted-keys.ts";
 import type { Retention } from "../settings/backup-flags.ts";
 import type { Snapshot } from "./stores.ts";
 
@@ -141,7 +141,7 @@ async function withRetiredKey(
   const successors = all.filter(({ tags }) => tags.includes(`retired-key=${keyId}`));
   const [later] = await readableBackups(successors, repository.passphrase);
   if (!later) return undefined;
-  const { retired = [] } = await decryptKeys(await decodeArchive(await readArchive(repository, later)), later.recovery);
+  const { retired = [] } = (await openWithPassphrase(await readArchive(repository, later), later.recovery)).keys;
   const recovery = retired.map((one) => recoveryPassphrase(one)).find((one) => archiveKeyId(one) === keyId);
   return recovery === undefined ? undefined : { ...snapshot, recovery };
 }

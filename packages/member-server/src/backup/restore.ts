@@ -9,9 +9,9 @@ import { master } from "@mesolite/wire";
 import { withoutRetiredPassword } from "../frameworks/framework-secret.ts";
 import type { MemberContext } from "../member-context.ts";
 import { reencrypted } from "../settings/encrypted-values.ts";
-import { checkSignature, signatureWarnings } from "./encrypted-keys.ts";
+import { checkSignature, contentBox, signatureWarnings } from "./encrypted-keys.ts";
 import { teamChanges } from "./team-changes.ts";
-import type { Backup } from "./archive.ts";
+import { type Backup, type BackupSummary, decodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 import { marathonChanges } from "./marathon-plan.ts";
 import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
@@ -130,10 +130,22 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
   await step("the cluster's settings", plan.config.changes, () => context.store.change((state) => startRollout(state, change)));
 }
 
+/** Decodes an archive with this cluster's keys. @throws BackupError `invalidBackup` or `wrongCluster` */
+export function openBackup(context: MemberContext, archive: Uint8Array): Promise<Backup> {
+  return decodeArchive(archive, (summary) => {
+    checkCluster(context, summary);
+    return contentBox(context.keys);
+  });
+}
+
 /** @throws BackupError unless this cluster has made the backup */
-export function checkBackup({ store: { current }, keys }: MemberContext, backup: Backup): void {
-  const { state } = backup;
-  if (state.clusterId === current.clusterId) return checkSignature(backup, keys, current.signsAllBackups === true);
+export function checkBackup(context: MemberContext, backup: Backup): void {
+  checkCluster(context, backup);
+  checkSignature(backup, context.keys, context.store.current.signsAllBackups === true);
+}
+
+function checkCluster({ store: { current } }: MemberContext, { state }: BackupSummary): void {
+  if (state.clusterId === current.clusterId) return;
   throw new BackupError(
     "wrongCluster",
     `The backup is from another cluster (${state.name}, ID ${state.clusterId}); this is ${current.name}, ID ${current.clusterId}. To rebuild that cluster, run \`mesolite init --restore\` on a new machine`,

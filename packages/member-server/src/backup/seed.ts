@@ -12,7 +12,7 @@ import type { ClusterKeys } from "../machine/machine-config.ts";
 import { makeMachineDirectories, writeFileAtomically } from "../machine/machine-files.ts";
 import type { ZooKeeperAccess } from "../member-context.ts";
 import { type Backup, decodeArchive, encodeArchive } from "./archive.ts";
-import { decryptKeys } from "./encrypted-keys.ts";
+import { openWithPassphrase } from "./encrypted-keys.ts";
 import { ifMissing } from "./saved-backups.ts";
 import { readStore, recordOf, type Snapshot, storeAddress, type StoreName } from "./stores.ts";
 
@@ -32,18 +32,18 @@ export interface RestoredCluster {
  * @throws BackupError `invalidBackup` or `wrongPassphrase`
  */
 export async function seedFromBackup(archive: Uint8Array, passphrase: string): Promise<RestoredCluster> {
-  const backup = await decodeArchive(archive);
+  const { backup, keys } = await openWithPassphrase(archive, passphrase);
   const { state, createdAtMs } = backup;
   const lostMasters = mastersOf(state);
   return {
-    keys: await decryptKeys(backup, passphrase),
+    keys,
     state: restoredState(state, Date.now()),
     createdAtMs,
     lostMasters,
     isSigned: backup.signature !== undefined,
     async saveStores(layout) {
       await makeMachineDirectories(layout);
-      await writeFileAtomically(layout.seedStores, archive);
+      await writeFileAtomically(layout.seedStores, await encodeArchive(backup));
     },
   };
 }

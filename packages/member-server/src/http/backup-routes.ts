@@ -5,10 +5,10 @@ import type { AuditLog } from "@mesolite/service";
 import { booleanParameter, readJsonBody, type Routes } from "./route.ts";
 import type { MemberContext } from "../member-context.ts";
 import type { Daemons } from "../sync/daemons.ts";
-import { archivePrefix, decodeArchive, maxArchiveBytes } from "../backup/archive.ts";
+import { archivePrefix, maxArchiveBytes } from "../backup/archive.ts";
 import { BackupError } from "../backup/backup-error.ts";
 import { recoveryPassphrase, signedArchive } from "../backup/encrypted-keys.ts";
-import { checkBackup, previewRestore, restore } from "../backup/restore.ts";
+import { checkBackup, openBackup, previewRestore, restore } from "../backup/restore.ts";
 import { listBackups, readSavedBackup } from "../backup/saved-backups.ts";
 import { takeSnapshot } from "../backup/stores.ts";
 
@@ -20,11 +20,12 @@ interface BackupContext extends MemberContext {
 export const backupRoutes = {
   async createBackup(request, { principal }, context) {
     const { passphrase, from } = await readJsonBody(request, backupRequestSchema);
+    const encryptsAll = booleanParameter(request, "encrypt");
     return limited(context, async () => {
-      const saved = from === undefined ? undefined : await decodeArchive(await readSavedBackup(context, from));
+      const saved = from === undefined ? undefined : await openBackup(context, await readSavedBackup(context, from));
       if (saved) checkBackup(context, saved);
       context.log.info(`${principal} is downloading a backup with the cluster's keys`);
-      return download(await signedArchive(saved ?? (await takeSnapshot(context)), context.keys, passphrase));
+      return download(await signedArchive(saved ?? (await takeSnapshot(context)), context.keys, passphrase, encryptsAll));
     });
   },
   listBackups: async (_request, _caller, { config, layout }) =>
@@ -42,7 +43,7 @@ export const backupRoutes = {
     const dryRun = booleanParameter(request, "dryRun");
     const planId = request.query.get("planId") ?? undefined;
     return limited(context, async () => {
-      const backup = await decodeArchive(await readArchive(request));
+      const backup = await openBackup(context, await readArchive(request));
       const { daemons } = context;
       const recovery = daemons?.lossRecovery;
       if (!recovery || !(await recovery.hasLoss()))

@@ -1,7 +1,7 @@
 import { type NewUser, userRequestSchema } from "@mesolite/api";
 import { must } from "@mesolite/base";
-import { addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
-import { type HttpResponse, jsonResponse } from "@mesolite/net";
+import { accessCreatedBy, addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
+import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import { newPassword } from "../frameworks/framework-secret.ts";
@@ -11,12 +11,12 @@ import { accessChanger } from "./access-changer.ts";
 import { awaitReload } from "./await-reload.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
-function passwordResponse(status: number, { users }: ClusterState, name: string, password: string): HttpResponse {
+function withPassword({ users }: ClusterState, name: string, password: string): NewUser {
   const user = must(
     users.find((one) => one.name === name),
     "the changed user",
   );
-  return jsonResponse({ ...userOf(user), password } satisfies NewUser, status);
+  return { ...userOf(user), password };
 }
 
 export const userRoutes = {
@@ -36,7 +36,7 @@ export const userRoutes = {
     );
     context.log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
     await awaitReload(context);
-    return passwordResponse(201, state, user.name, password);
+    return jsonResponse(withPassword(state, user.name, password), 201);
   },
   async removeUser({ params: { name = "" } }, caller, context) {
     await context.store.change((current) => removeUser(current, name));
@@ -54,6 +54,6 @@ export const userRoutes = {
     const state = await change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }));
     context.log.info(`${caller.principal} reset the password of the user ${name}`);
     await awaitReload(context);
-    return passwordResponse(200, state, name, password);
+    return jsonResponse({ ...withPassword(state, name, password), remaining: accessCreatedBy(state, name, Date.now()) });
   },
 } satisfies Routes<MasterContext & { readonly audit: AuditLog }>;

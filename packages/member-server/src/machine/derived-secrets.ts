@@ -8,6 +8,7 @@ export type Purpose =
   | "zookeeper-admin"
   | "secrets"
   | "backups"
+  | "backup-contents"
   | "backup-signatures"
   | "settings"
   | "settings-nonces"
