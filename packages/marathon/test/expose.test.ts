@@ -158,7 +158,7 @@ describe("the plan of an access rule", () => {
     [[{ ...login, redirectToHttps: true }], []],
     [[office, { listenPort: 7000 }], [{ code: "portBypassesRule", claim: ":7000" }]],
     [[office, { listenPort: 7000, allow: office.allow }], []],
-    [[office, { listenPort: 7000, listenAddress: "127.0.0.1" }], []],
+    [[office, { listen: "127.0.0.1:7000" }], []],
     [[shop, { listenPort: 7000 }], []],
   ])("warns of what weakens it: %j", (expose, warnings) => {
     expect(warningsOf(cluster(), expose)).toMatchObject(warnings);
