@@ -50,5 +50,6 @@ export const actions: Readonly<Record<string, Action>> = {
   crash: faults.crashAll,
   reboot: faults.reboot,
   "shut-down": faults.shutDown,
+  "delete-rules": faults.deleteRules,
   fault: faults.disturbDaemon,
 };

@@ -36,6 +36,17 @@ export async function shutDown(trial: Trial, random: Random): Promise<void> {
   await trial.expectRunning();
 }
 
+/** An event wakes the repair, so this shows that the daemons still follow the rule set after their other faults. */
+export async function deleteRules(trial: Trial, random: Random): Promise<void> {
+  const machine = random.pick(trial.cluster.servers);
+  trial.record(`# On the machine "${machine.name}", delete Mesolite's nftables tables.`);
+  const tables = (await machine.run("nft list tables | grep mesolite")).trim().split("\n");
+  const forEachTable = (verb: string): Promise<string> => machine.run(tables.map((table) => `nft ${verb} ${table}`).join(" && "));
+  await forEachTable("delete");
+  await eventually("the tables are back", () => forEachTable("list"), 10_000);
+  await trial.expectUnchanged();
+}
+
 export async function disturbDaemon(trial: Trial, random: Random): Promise<void> {
   await injectFault(trial, random);
   await trial.expectRunning();
