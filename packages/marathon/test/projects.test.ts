@@ -45,6 +45,22 @@ it("a release records its commit", () => {
   expect(get(applied("shop", { revision }), "projects")).toMatchObject([{ release: { revision } }]);
 });
 
+it("the plan of an outdated commit names the newer release of a colleague", () => {
+  const c = cluster(3);
+  const send = (principal, commit, query = "") => {
+    const body = releaseOf("shop", { revision: { commit, hasChanges: false } });
+    body.definitions[0].apps[1].cmd = commit;
+    const { json } = c.http("POST", `/v2/releases${query}`, body, { principal });
+    c.advance(60_000);
+    return json.undoneReleases;
+  };
+  send("bob", "old");
+  send("ann", "new");
+  expect(send("bob", "old", "?dryRun=true")).toEqual([{ id: "/shop", number: 2, principal: "ann", commit: "new" }]);
+  for (const [principal, commit] of [["ann", "old"], ["bob", "new"], ["bob", "newer"]])
+    expect(send(principal, commit, "?dryRun=true")).toBeUndefined();
+});
+
 describe("an expiry", () => {
   it("removes the volumes, secrets and variables of its own project only, also after a failover", () => {
     const c = applied("pr-1", { expiresInSeconds: 3_600 }, applied("pr-10"));

@@ -38,6 +38,8 @@ test("reports the statuses of many hosts, and their removal, in parts", async ()
   await expect.poll(() => ids.size).toBe(count);
   state = stateOf("new");
   manager.wake();
-  await expect.poll(() => sizes).toEqual([maxStatusesPerReport, 1, maxStatusesPerReport, maxStatusesPerReport, 2]);
+  await manager.pendingCheck();
+  expect(manager.pendingCheck()).toBeUndefined();
+  expect(sizes).toEqual([maxStatusesPerReport, 1, maxStatusesPerReport, maxStatusesPerReport, 2]);
   expect([...ids]).toEqual(Array.from({ length: count }, (_, i) => `new${i}.test`));
 });

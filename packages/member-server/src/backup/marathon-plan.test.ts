@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Contents } from "./archive.ts";
-import { marathonChanges } from "./marathon-plan.ts";
+import { deletedVolumes, marathonChanges } from "./marathon-plan.ts";
 
 const storeOf = (records: Record<string, unknown>): Contents =>
   new Map(Object.entries(records).map(([key, record]) => [key, Buffer.from(JSON.stringify(record))]));
@@ -20,4 +20,12 @@ test("a secret that was only re-encrypted is no change", async () => {
     storeOf({ "secrets/db": { sealed: keyId, keyId, rotatedOut: [keyId], changedAt } });
   expect(await marathonChanges(under("new", "1"), under("old", "1"))).toEqual([]);
   expect(await marathonChanges(under("new", "2"), under("old", "1"))).toMatchObject([{ id: "db" }]);
+});
+
+test("finds the volumes that were deleted since the backup, but not the retained or moved ones", async () => {
+  const named = (name) => ({ [`named-volumes/${name}`]: { appId: `/${name}`, instanceId: name } });
+  const resident = (name) => ({ [`instances/${name}`]: { appId: `/${name}`, id: name, reservation: {} } });
+  const backup = Object.assign({ "instances/web": { appId: "/web", id: "web" } }, ...["a", "b", "c"].map(named), ...["d", "e", "f"].map(resident));
+  const current = { ...named("b"), "retained-volumes/c": {}, "retained-volumes/e": {}, "apps/f": {} };
+  expect(await deletedVolumes(storeOf(current), storeOf(backup))).toEqual(["/a", "/d"]);
 });
