@@ -225,6 +225,18 @@ export const planSchema = object(
     secrets: array(secretPlanSchema, "The affected secrets, for `POST /v2/releases`.").optional(),
     objections: array(objectionSchema, "The harms that make Marathon reject the change if the request has `enforce`.").optional(),
     orphans: array(string(), "The services from other Compose files of the project, which keep running.").optional(),
+    undoneReleases: array(
+      object(
+        {
+          id: string("The project."),
+          number: integer("The release."),
+          principal: string("Its author."),
+          commit: string("Its commit."),
+        },
+        "A current release.",
+      ),
+      "The releases of other users that the change undoes, because it comes from the commit of an earlier release.",
+    ).optional(),
     stuckServices: array(
       string(),
       "The failing services that block `deployments`. If present, the release replaces those deployments without `force`.",

@@ -1,5 +1,6 @@
 import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { FairShares } from "@mesolite/base";
 import {
   type ApiResponse as CoreResponse,
@@ -65,6 +66,8 @@ export interface MarathonHttpParts extends CertificateRouteParts, ContentRoutePa
   readonly state: () => MarathonState;
   readonly nowMs: () => number;
   readonly dispatch: (event: MarathonEvent) => boolean;
+  /** Resolves when the core has handled its queued events. */
+  readonly idle: () => Promise<void>;
   readonly newId: () => string;
   readonly pending: PendingReplies;
   /** Returns why the store's disk counts as full, or undefined while it has space. */
@@ -240,6 +243,9 @@ function redirectTo(location: string): Handler {
   return () => ({ status: 302, headers: { Location: location } });
 }
 
+/** A busy core may not become idle for a long time. */
+const maxCheckWaitMs = 1_000;
+
 async function handleApiRequest(
   parts: MarathonHttpParts,
   request: HttpRequest,
@@ -249,6 +255,9 @@ async function handleApiRequest(
   const requestId = parts.newId();
   const body = await request.readBody();
   await parts.volumeWatch?.refreshFor(request.method, decodePath(request.path), request.query, body);
+  // `apply` reads the problems of its routes right after the change.
+  const check = request.path === "/v2/services" && parts.certificates.pendingCheck();
+  if (check) await Promise.race([check.then(parts.idle), sleep(maxCheckWaitMs, undefined, { ref: false })]);
   const result = handleApi(
     parts.state(),
     await withDrainFacts(parts.state(), parts.authorization?.(), {

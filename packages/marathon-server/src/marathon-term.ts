@@ -261,6 +261,7 @@ export class MarathonTerm implements Term {
       authorization,
       authenticator: parts.authenticator,
       certificates: this.#certificates,
+      idle: () => this.#runner.idleOrFull(),
       reencryptor: this.#reencryptor,
       transfers: this.#transfers,
       audit: parts.audit,

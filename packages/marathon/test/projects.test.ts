@@ -50,14 +50,19 @@ it("the plan of an outdated commit names the newer release of a colleague", () =
   const send = (principal, commit, query = "") => {
     const body = releaseOf("shop", { revision: { commit, hasChanges: false } });
     body.definitions[0].apps[1].cmd = commit;
-    const { json } = c.http("POST", `/v2/releases${query}`, body, { principal });
+    c.principal = principal;
+    const { json } = c.http("POST", `/v2/releases${query}`, body);
     c.advance(60_000);
     return json.undoneReleases;
   };
   send("bob", "old");
   send("ann", "new");
   expect(send("bob", "old", "?dryRun=true")).toEqual([{ id: "/shop", number: 2, principal: "ann", commit: "new" }]);
-  for (const [principal, commit] of [["ann", "old"], ["bob", "new"], ["bob", "newer"]])
+  for (const [principal, commit] of [
+    ["ann", "old"],
+    ["bob", "new"],
+    ["bob", "newer"],
+  ])
     expect(send(principal, commit, "?dryRun=true")).toBeUndefined();
 });
 

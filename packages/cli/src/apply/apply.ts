@@ -9,11 +9,11 @@ import { checkPlacedUploads, uploadFiles } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
 import { unreleasedSecretLines } from "../plan/secret-lines.ts";
-import type { ConfirmOptions } from "../terminal/confirm.ts";
+import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { consentsOf, objectionLines } from "../plan/objections.ts";
-import { orphanReport, planReport } from "../plan/plan-report.ts";
+import { originReport, planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
@@ -201,10 +201,12 @@ async function printPlans(
         !project?.secrets.some(({ name }) => !release || secrets.some((secret) => secret.name === name)),
     );
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
-    await print(orphanReport(forecast));
+    await print(originReport(forecast));
     const isBrief = parts.some(({ project }) => project);
     if (changed.length + secrets.length > 0) await print(`${planReport({ ...forecast, deployments: [] }, { isBrief })}\n`);
   }
   if (objections.length > 0) throw new CommandError([...errors, ...objections, "Nothing was changed."].join("\n"));
+  if (requests.some(({ forecast }) => forecast.undoneReleases))
+    await confirm("Apply the outdated checkout?", "Nothing was changed.", options);
   return requests;
 }

@@ -59,7 +59,10 @@ async function change(command: Command, edits: SettingsRequest["edits"]): Promis
   if (machine !== undefined) return;
   const repository = edits.find(({ key }) => key === "backup.repository")?.value;
   if (repository) writeErr('Store the output of "mesolite backup --show-passphrase" outside the cluster. A rebuild needs it.\n');
-  if (repository?.startsWith("/")) writeErr(`All machines must share ${repository}, for example over NFS.\n`);
+  if (repository?.startsWith("/"))
+    writeErr(
+      `All machines must share ${repository}, for example over NFS. On a machine's own disk, the backups are lost with that machine.\n`,
+    );
   const list = await client.call("GET /settings").catch(() => undefined);
   for (const { key, overrides } of list?.settings.filter((one) => edits.some((edit) => edit.key === one.key)) ?? [])
     for (const { machine: name } of overrides)

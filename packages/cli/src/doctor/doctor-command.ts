@@ -12,6 +12,7 @@ import { serverGroupOf } from "../cluster/server-group.ts";
 import { checkForgedMessages } from "./forged-messages.ts";
 import { checkManagedCluster } from "./managed-cluster.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
+import { backupWarnings } from "./missing-backups.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
 import { addOpenPortOptions, checkOpenPorts, namedOpenPorts, reportedOpenPorts } from "./open-ports.ts";
 import { checkDowngrade, checkHttpPort, isLoopbackUrl } from "./plain-text.ts";
@@ -20,12 +21,12 @@ import { checkZooKeeper } from "./zookeeper-access.ts";
 export function addDoctorCommand(program: Command): void {
   const command = program
     .command("doctor")
-    .description("Check a cluster for missing authentication, TLS and ACLs, and for firewalls that block containers");
+    .description("Check a cluster for missing authentication, TLS, ACLs and backups, and for firewalls that block containers");
   addOpenPortOptions(command);
   addAddresses(command)
     .addHelpText(
       "after",
-      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS, virtual IPs or other machines,\nor if the master's flags cannot be read. Warnings about ACLs, app policies and missing programs do not change the exit status.",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS, virtual IPs or other machines,\nor if the master's flags cannot be read. Warnings about ACLs, app policies, backups and missing programs do not change the exit status.",
     )
     .action((addresses: Addresses) =>
       report(async () => {
@@ -37,6 +38,7 @@ export function addDoctorCommand(program: Command): void {
         const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? []), ...managed.unchecked];
         const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
+        await print(await backupWarnings(marathon));
         if (managed.programs) await print(managed.programs);
         if (managed.network) await print(managed.network.text);
         if (managed.containers) await print(managed.containers.text);

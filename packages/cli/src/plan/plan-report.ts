@@ -1,6 +1,7 @@
 import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { machineName, withMachineNames } from "@mesolite/client";
 import { joined } from "../explain/layout.ts";
+import { cleanText } from "../terminal/print.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { readableDifferences, summarized } from "./readable-differences.ts";
 import { secretLines, secretReasons } from "./secret-lines.ts";
@@ -24,8 +25,15 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
   return joined(lines);
 }
 
-export function orphanReport({ orphans = [] }: Plan): string {
-  return orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`).join("");
+/** Describes what was deployed from elsewhere, and is not in these files. */
+export function originReport({ orphans = [], undoneReleases = [] }: Plan): string {
+  return [
+    ...orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`),
+    ...undoneReleases.map(
+      ({ id, number, principal, commit }) =>
+        `OUTDATED CHECKOUT: this undoes release ${number} of ${id}, which ${cleanText(`${principal} made from the later commit ${commit.slice(0, 7)}`)}. Update the checkout, and apply again\n`,
+    ),
+  ].join("");
 }
 
 function policyWarnings({ warningDetails = [] }: AppPlan): string[] {
@@ -49,7 +57,9 @@ function groupLines({ id, change, differences }: GroupPlan): string[] {
 function differenceLines(differences: AppPlan["differences"], isBrief = false): string[] {
   const readable = readableDifferences(differences);
   return (isBrief ? summarized(readable) : readable).map((one) =>
-    typeof one === "string" ? `  ${one}` : `  ${one.path.slice(1)}: ${valueText(one.before)} -> ${valueText(one.after)}`,
+    typeof one === "string"
+      ? `  ${one}`
+      : `  ${one.path.slice(1)}: ${valueText(one.path, one.before)} -> ${valueText(one.path, one.after)}`,
   );
 }
 
@@ -134,7 +144,7 @@ function whatHappens({ change, restarts, start, stop, keep, isJob, runsOnce, sch
   if (schedule !== undefined) return `a scheduled job (${schedule})${stop > 0 ? `, ${count(stop)} to stop` : ""}`;
   if (runsOnce !== undefined) return runsOnce ? "runs once, before the apps that depend on it" : "does not run";
   if (restarts && stop === 0) return `${count(start)} to start`;
-  if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;
+  if (restarts && start > 0) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;
   const parts = [
     ...(start > 0 ? [`${count(start)} to start`] : []),
     ...(stop > 0 ? [`${count(stop)} to stop`] : []),
@@ -147,10 +157,12 @@ function count(instances: number): string {
   return `${instances} ${instances === 1 ? "instance" : "instances"}`;
 }
 
-function valueText(value: unknown): string {
+/** The access rules of a route are often at its end, so routes get more room. */
+function valueText(path: string, value: unknown): string {
   if (value === undefined) return "(not set)";
   const text = JSON.stringify(value);
-  return text.length > 100 ? `${text.slice(0, 99)}…` : text;
+  const limit = path.startsWith("/expose") ? 500 : 100;
+  return text.length > limit ? `${text.slice(0, limit - 1)}…` : text;
 }
 
 const verbs: Readonly<Record<string, string>> = {

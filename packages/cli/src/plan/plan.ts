@@ -7,7 +7,7 @@ import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { dryRunAll, type PlannedRequest } from "./dry-run-all.ts";
 import { requireDryRuns } from "./dry-run.ts";
-import { orphanReport, planReport } from "./plan-report.ts";
+import { originReport, planReport } from "./plan-report.ts";
 import { objectionLines } from "./objections.ts";
 
 /** Exit status if some instances cannot be placed. */
@@ -32,7 +32,7 @@ export async function plan(
   const definitions = await forCluster(read, marathon, undefined, options);
   const { requests, refusals } = await dryRunAll(definitions, marathon, options);
   if (!json) await print(await pathsReport(definitions, marathon));
-  if (!json) for (const { forecast } of requests) await print(orphanReport(forecast));
+  if (!json) for (const { forecast } of requests) await print(originReport(forecast));
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));
   const objections = json ? [] : requests.flatMap(({ forecast }) => objectionLines(forecast, options));

@@ -83,6 +83,8 @@ export class CertificateManager {
   #isWaitingForProxies = false;
   #timer: NodeJS.Timeout | undefined;
   #root: MarathonState["root"] | undefined;
+  #checkedRoot: MarathonState["root"] | undefined;
+  readonly #waiters: (() => void)[] = [];
   /** Whether the next poll is further away than `pollIntervalMs`. */
   #isIdle = false;
   /** Whether the feed is complete. An incomplete feed would make the proxies drop certificates. */
@@ -104,6 +106,11 @@ export class CertificateManager {
   /** Call this whenever the core's state may have changed. */
   wake(): void {
     if (this.#isIdle && this.#hasStateChanged) this.#schedule();
+  }
+
+  /** Resolves when the statuses of the current routes have been reported. Undefined if they have been already. */
+  pendingCheck(): Promise<void> | undefined {
+    return this.#checkedRoot === this.#parts.state().root ? undefined : new Promise((resolve) => this.#waiters.push(resolve));
   }
 
   stop(): void {
@@ -160,6 +167,7 @@ export class CertificateManager {
   async #poll(): Promise<void> {
     this.#isIdle = false;
     this.#root = this.#parts.state().root;
+    const waiting = this.#waiters.length;
     try {
       const uses = await inSlices(this.#routes.changedUses(this.#parts.state().root, this.#parts.webHost));
       this.#uses = uses ?? this.#uses;
@@ -175,6 +183,8 @@ export class CertificateManager {
       this.#parts.log.error("Failed to check the certificates", { error });
       this.#nextCheckMs = Date.now() + 10_000;
     }
+    this.#checkedRoot = this.#root;
+    for (const resolve of this.#waiters.splice(0, this.#root === this.#parts.state().root ? Infinity : waiting)) resolve();
     this.#schedule();
   }
 

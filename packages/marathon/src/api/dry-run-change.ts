@@ -122,6 +122,7 @@ function* planResponse(
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     ...additions,
+    undoneReleases: plans.length > 0 ? additions.undoneReleases : undefined,
     objections,
     excluded,
     problem: problemDetail?.problem,

@@ -12,6 +12,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { addedExpiries } from "../objections/added-expiry.ts";
 import { refusalOf } from "../objections/find-objections.ts";
 import { expiryRefusal, setExpiries } from "../releases/expire-project.ts";
+import { undoneReleases } from "../releases/undone-releases.ts";
 import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../permissions/permissions.ts";
@@ -126,6 +127,7 @@ export const createRelease: Change = function* (now, _params, request) {
   const unwanted = now.isDryRun ? undefined : refusalOf(yield* addedExpiries({ state, projects }), request.query);
   if (unwanted) return refused(unwanted);
   const stuck = ids.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
+  const undone = undoneReleases(state, projects, request.principal, viewOf(state, request));
   let orphans: readonly string[] = [];
   // An unchanged value needs the permission too, because the response would confirm a guess.
   for (const { name, value } of sent) {
@@ -164,7 +166,10 @@ export const createRelease: Change = function* (now, _params, request) {
   return {
     update,
     projects,
-    preview: { secrets: written, plan: { secrets: plans, orphans: listed(orphans), stuckServices: listed(stuck) } },
+    preview: {
+      secrets: written,
+      plan: { secrets: plans, orphans: listed(orphans), undoneReleases: undone, stuckServices: listed(stuck) },
+    },
     make: (turn) => {
       const response = make(turn);
       if (response.status === 200) recordOrigins?.(turn);

@@ -45,6 +45,24 @@ export async function marathonChanges(current: Contents, backup: Contents): Prom
   return changes.sort((a, b) => ((a.kind === b.kind ? a.id < b.id : a.kind < b.kind) ? -1 : 1));
 }
 
+/** Returns the named volumes, and the apps with volumes per instance, whose data was deleted since the backup. */
+export async function deletedVolumes(current: Contents, backup: Contents): Promise<string[]> {
+  const found = new Set<string>();
+  await forEachInSlices(backup, ([key, value]) => {
+    const isNamed = key.startsWith(storeKeys.namedVolume("/"));
+    if (current.has(key) || !(isNamed || key.startsWith(storeKeys.instance("")))) return;
+    const {
+      appId,
+      id = "",
+      instanceId = id,
+      reservation,
+    } = recordOf<Record<"appId" | "id" | "instanceId", string> & { reservation: object }>(value) ?? {};
+    if (appId === undefined || current.has(storeKeys.retainedVolumes(instanceId))) return;
+    if (isNamed || (reservation && !current.has(storeKeys.app(appId)))) found.add(appId);
+  });
+  return [...found];
+}
+
 /** Names the fields that differ. Values are not shown, because environment variables may contain passwords. */
 function differingFields(now: Fields, then: Fields): string[] {
   return [...new Set([...Object.keys(then), ...Object.keys(now)])]

@@ -1,7 +1,7 @@
 /** `mesolite restore`: returns a running cluster to the state of a backup. The machines and their agents stay as they are. */
 import { createHash } from "node:crypto";
 import type { RestoreChange, RestoreReport } from "@mesolite/api";
-import { errorMessage, ok } from "@mesolite/base";
+import { errorMessage, ok, oneLine } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
 import { startRollout, type UserRecord } from "@mesolite/membership";
 import { forEachInSlices } from "@mesolite/runtime";
@@ -13,7 +13,7 @@ import { checkSignature, contentBox, signatureWarnings } from "./encrypted-keys.
 import { teamChanges } from "./team-changes.ts";
 import { type Backup, type BackupSummary, decodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
-import { marathonChanges } from "./marathon-plan.ts";
+import { deletedVolumes, marathonChanges } from "./marathon-plan.ts";
 import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
 import { RestoreSession } from "./restore-session.ts";
 import { saveBackup } from "./saved-backups.ts";
@@ -162,6 +162,12 @@ async function planOf({ keys }: MemberContext, current: Snapshot, backup: Backup
   const notes = [...signatureWarnings(backup, keys), ...settings.notes, ...config.notes];
   if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
+  const deleted = await deletedVolumes(current.marathon, backup.marathon);
+  // The time excludes the backups that the new, empty volumes will get.
+  if (deleted.length > 0)
+    notes.push(
+      `THE DATA DOES NOT RETURN for ${oneLine(deleted.join(", "), 2_000)}, because it was deleted. If a volume backup exists, afterwards run \`mesolite volumes restore NAME --at ${new Date(current.createdAtMs).toISOString().slice(0, 19)}\``,
+    );
   if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
   if (userChanges(restoredUsers(current.state.users, backup.state.users, "")).length > users.length)
     notes.push(`Your own account, ${caller}, stays as it is`);
