@@ -1,12 +1,13 @@
 // Regenerates the screenshots for the README and docs/guides/web-ui.md. Run it with `node tests/ui/take-pictures.mjs`. It needs
-// /usr/bin/chromium and takes about a minute.
-import { spawn, spawnSync } from "node:child_process";
+// root, Docker, the packages of scripts/setup-debian.sh, a free port 443, and about two minutes.
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { chromium } from "playwright-core";
+import { importImage } from "../../bench/docker-engine.mjs";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "../../scripts/prepare.mjs";
 
 checkNode();
@@ -24,13 +25,34 @@ const apps = [
 ];
 const waits = { id: "/shop/recommender", cmd: serves, cpus: 1, mem: 3072, instances: 8, labels: { team: "shop" } };
 
+const image = "debian-busybox:12";
+const composeFile = (version) => `name: store
+x-server: &server
+  image: ${image}
+  init: true
+  command: busybox httpd -f -p 8080 -h /
+  expose: [8080]
+  healthcheck: { test: "busybox nc 127.0.0.1 8080 </dev/null", interval: 2s }
+services:
+  web:
+    <<: *server
+    environment: { VERSION: "${version}" }
+    deploy: { replicas: 3 }
+    x-mesolite: { expose: { host: shop.example.com, tls: { secret: tls } } }
+  db: { <<: *server, volumes: ["orders:/data"] }
+volumes: { orders: {} }
+`;
+
 const ports = { master: 15050, agent: 15051, marathon: 18080 };
 const marathon = `http://127.0.0.1:${ports.marathon}`;
 const directory = mkdtempSync(join(tmpdir(), "mesolite-pictures-"));
 const program = join(root, "bin/mesolite");
 const flags = Object.entries(ports).flatMap(([name, port]) => [`--${name}-port`, String(port)]);
 const agents = ["--agents", "8", "--resources", "cpus:4;mem:8192;disk:65536", "--attributes", "rack:r1"];
-const up = spawn(program, ["up", "--dir", directory, ...flags, ...agents], { stdio: ["ignore", "pipe", "inherit"] });
+const daemons = [`--backup_repository=${directory}/backups`, "--backup_passphrase=correct-horse", "--proxy.https_port=443"];
+const up = spawn(program, ["up", "--dir", directory, ...flags, ...agents, "--", ...daemons], {
+  stdio: ["ignore", "pipe", "inherit"],
+});
 
 try {
   await isUp();
@@ -43,6 +65,7 @@ try {
   up.kill("SIGTERM");
   if (up.exitCode === null) await once(up, "exit");
   spawnSync(program, ["down", "--dir", directory], { stdio: "ignore" });
+  spawnSync("docker", ["rmi", "--force", image], { stdio: "ignore" });
   rmSync(directory, { recursive: true, force: true });
 }
 
@@ -66,6 +89,18 @@ async function runs(id, instances) {
   throw new Error(`${id} does not have ${instances} running instances after a minute`);
 }
 
+async function deployProject() {
+  await importImage("/var/run/docker.sock", image, join(directory, "image"), ["/bin/busybox"]);
+  const run = (script) => execFileSync("sh", ["-ec", `${script} --marathon ${marathon}`], { cwd: directory, stdio: "inherit" });
+  const names = "-subj /CN=shop.example.com -addext subjectAltName=DNS:shop.example.com";
+  run(`openssl req -x509 -newkey rsa:2048 -nodes -days 90 ${names} -keyout - 2>/dev/null | ${program} secret set tls`);
+  for (const version of [1, 2]) {
+    writeFileSync(join(directory, "compose.yaml"), composeFile(version));
+    run(`${program} apply`);
+  }
+  run(`${program} volumes backup /store/db`);
+}
+
 async function takePictures() {
   const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
   try {
@@ -87,6 +122,9 @@ async function takePictures() {
     await take("plan", 560);
     await page.goto(`http://127.0.0.1:${ports.master}/`);
     await take("cluster", 640);
+    await deployProject();
+    await page.goto(`${marathon}/ui/#/projects/%2Fstore`);
+    await take("project", 590);
   } finally {
     await browser.close();
   }
