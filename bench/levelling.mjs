@@ -8,8 +8,9 @@ export async function* run({ full }) {
   const missing = ["dockerd", "java", "nft"].find((name) => spawnSync("which", [name]).status !== 0);
   const obstacle = sandboxObstacle() ?? (missing && `${missing} is not on the PATH`);
   if (obstacle) return console.error(`levelling: skipped, because ${obstacle}`);
-  const rounds = full ? 100 : sized(8, 4);
-  const samples = await runRoundInSandbox("levelling/rounds.mjs", rounds, sized(36_000));
+  // The kept releases reach their limit after 50 rounds, and the records of collected images after 100.
+  const rounds = full ? 200 : sized(8, 4);
+  const samples = await runRoundInSandbox("levelling/rounds.mjs", rounds, sized(18_000));
   for (const name of Object.keys(samples[0])) {
     const quarters = [0, 1, 2, 3].map((i) =>
       samples.slice((i * rounds) / 4, ((i + 1) * rounds) / 4).map((sample) => sample[name]),

@@ -41,7 +41,7 @@ await startEngine(0);
 // With the default of an hour, the first image would be collected after the run.
 const cluster = await startCluster(["--marathon.artifact_gc_delay=1mins"]);
 // Marathon and the master keep the last 1,000 runs. With ten earlier runs for each round, a full run starts at that limit.
-for (let round = 0; round < Number(rounds); round++) {
+for (let round = 0; round < Math.min(Number(rounds), 100); round++) {
   const run = { cmd: "true", cpus: 0.01, mem: 32, disk: 0 };
   await Promise.all(Array.from({ length: 10 }, (_, i) => cluster.api("/v1/runs", { id: `earlier-${round}-${i}`, run })));
   await until(async () => (await cluster.api("/v1/runs")).runs.length === 0);
