@@ -44,6 +44,8 @@ beforeAll(async () => {
   await logIn("admin", welcome.password);
   await logIn("ann", (await addUser("ann --group /web")).password);
   await logIn("etl", (await addUser("etl --group /data")).password);
+  // The tasks find Spark and the signal to finish in the scratch directory.
+  await laptop.run("mesolite team set data --no-private-tmp --context admin");
   laptop.write("scheduler.py", readFileSync(join(import.meta.dirname, "libmesos-scheduler.py")));
 }, 900_000);
 
