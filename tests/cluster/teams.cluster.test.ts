@@ -230,7 +230,8 @@ test("doctor accepts this cluster, and warns about a master without ACLs", async
     mesolite("eng", "doctor"),
     open.waitForOutput("leads at"),
   ]);
-  expect(admin).toEqual({ status: 0, output: "Authentication is enabled on: master, marathon, 1 agent.\n" });
+  expect(admin.status).toBe(0);
+  expect(admin.output).toMatch(/^Authentication is enabled on: master, marathon, 1 agent.\nWarning: no volume is backed up.*\n$/);
   expect(team).toEqual({ status: 1, output: expect.stringMatching(/ACLs were not checked: .*view_flags/) as string });
   const { output } = await mesolite("admin", "doctor", `--master=http://127.0.0.1:${port}`);
   expect(output).toContain(`--acls is not set on master http://127.0.0.1:${port}. Any principal`);

@@ -152,11 +152,11 @@ test.each(["lost", "carried out"] as const)("a launch that is %s without a respo
   const puppet = newPuppet([], relay.address);
   await puppet.waitForOutput("registered");
   puppet.send("launch", "doubtful", "true");
-  await puppet.waitForOutput("disconnected");
   await puppet.waitForOutput(fate === "lost" ? "doubtful TASK_LOST Reconciliation: " : "doubtful TASK_FINISHED");
   puppet.send("launch", "another", "true");
   await puppet.waitForOutput("another TASK_FINISHED");
-  expect(puppet.output.match(/^disconnected$/gm)).toHaveLength(1);
+  // Without a failover timeout, a disconnection would end the framework.
+  expect(puppet.output).not.toContain("disconnected");
   puppet.send("stop");
   await puppet.exited();
 });

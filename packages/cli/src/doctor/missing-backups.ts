@@ -7,6 +7,6 @@ export async function backupWarnings(marathon: string): Promise<string> {
   const { volumes } = marathonAt(marathon, agentTimeoutMs);
   const { hasRepository = true, warnings = [] } = (await bestEffort(volumes.backups())) ?? {};
   if (!hasRepository && (await bestEffort(volumes.list()))?.length)
-    return 'Warning: no volume is backed up, because the cluster has no repository. Run "mesolite config set backup.repository LOCATION"\n';
+    return 'Warning: no volume is backed up. Run "mesolite config set backup.repository LOCATION", or start Marathon with --backup_repository\n';
   return warnings.map((text) => `Warning: ${cleanText(text)}\n`).join("");
 }
