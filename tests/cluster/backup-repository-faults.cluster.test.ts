@@ -101,7 +101,11 @@ describe.for(["installed", "0.18.1"])("restic %s", { timeout: 600_000 }, (versio
     dir = scratch.path;
     mkdirSync(`${dir}/data`);
     for (const name of ["a", "b"]) writeFileSync(`${dir}/data/${name}`, randomBytes(100_000));
+    // A snapshot of an absolute path has the times of /tmp, which other tests change. No later backup could store those again.
+    const previous = process.cwd();
+    process.chdir(dir);
     onTestFinished(() => {
+      process.chdir(previous);
       vi.unstubAllEnvs();
       scratch.remove();
     });
@@ -134,15 +138,15 @@ describe.for(["installed", "0.18.1"])("restic %s", { timeout: 600_000 }, (versio
     "$fault is repaired, intact data stays, and the next backup stores the rest",
     async ({ type, at, damage, lost, damaged }) => {
       const { repository, restic, check, ids } = await open({ repository: `${dir}/repository` });
-      await restic("backup", `${dir}/data`);
+      await restic("backup", "data");
       const file = filesIn(`${dir}/repository/${type}`)[at] ?? "";
-      for (const name of ["a", "b"]) await restic("backup", `${dir}/data/${name}`);
+      for (const name of ["a", "b"]) await restic("backup", `data/${name}`);
       damage(file);
       expect([...(await findLostFiles(checkRunner(repository))).values()]).toEqual(lost);
       const found = await check();
       expect(found.warnings).toEqual([expect.stringContaining("has been repaired")]);
       expect(found.damagedIds).toHaveLength(damaged);
-      await restic("backup", "--force", `${dir}/data`);
+      await restic("backup", "--force", "data");
       await restic("check", "--read-data");
       expect((await check()).damagedIds).toEqual([]);
       expect(await ids()).toHaveLength(4);
@@ -171,13 +175,13 @@ describe.for(["installed", "0.18.1"])("restic %s", { timeout: 600_000 }, (versio
 
   test.for(["rest", "s3", "sftp"] as const)("on %s, a corrupt pack is replaced, and one of many keys is found", async (kind) => {
     const { repository, restic, storage, check } = await open(await backupServers[kind](dir));
-    await restic("backup", `${dir}/data`);
+    await restic("backup", "data");
     for (const id of String(await restic("list", "packs")).match(/\w{64}/g) ?? []) {
       const path = `data/${id.slice(0, 2)}/${id}`;
       await storage.write(path, flipped(await storage.read(path)));
     }
     expect((await check()).problem).toContain("has been repaired");
-    await restic("backup", "--force", `${dir}/data`);
+    await restic("backup", "--force", "data");
     await restic("check", "--read-data");
 
     const { RESTIC_KEY_HINT: own = "", ...environment } = repository.environment;

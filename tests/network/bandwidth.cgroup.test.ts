@@ -156,7 +156,7 @@ test.each<[string, readonly string[], string, string]>([
     "neither tc nor nft",
     ["--eth0_name=e0", fast],
     "mount --bind $EMPTY /usr/sbin",
-    "tc was not found on this machine: install iproute2, for example with apt-get install iproute2",
+    "tc was not found: install iproute2",
   ],
   [
     "a kernel without HTB",

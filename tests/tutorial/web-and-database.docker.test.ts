@@ -382,7 +382,7 @@ expose: { host: "${host}" }
       expect(await run("mesolite services /other")).toContain("no instance can receive traffic");
       const response = await run("curl -sS -i http://other.localhost/");
       expect(response).toMatch(/^HTTP\/1.1 503/);
-      expect(response).toContain("mesolite explain /other");
+      expect(response).toContain("mesolite explain APP");
       expect(await run("dig @127.0.0.1 other.mesolite.internal")).toMatch(/status: NOERROR.*ANSWER: 0/s);
     });
   });
