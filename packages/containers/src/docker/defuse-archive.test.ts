@@ -26,3 +26,9 @@ test.each([7, 512, 700, 1e6])("in chunks of %d bytes, files stay, and devices an
 test.each([0, 1024, 1600])("an archive that ends after %d bytes is an error", async (bytes) => {
   await expect(defused(archive.subarray(0, bytes), 512)).rejects.toThrow("incomplete");
 });
+
+test("a negative size, which would lead back to an earlier header, is an error", async () => {
+  const changed = Buffer.from(archive);
+  changed.write("-1000000000", 124);
+  await expect(defused(changed, 1e6)).rejects.toThrow("invalid header");
+});
