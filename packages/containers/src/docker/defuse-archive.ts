@@ -23,7 +23,7 @@ export async function* defuseArchive(archive: AsyncIterable<Buffer>): AsyncGener
       const type = header.toString("latin1", 156, 157);
       const size = "123456".includes(type) ? 0 : (paxSize ?? sizeOf(header));
       const start = at + blockBytes;
-      if (Number.isNaN(size) || (type === "x" && size > maxPaxBytes)) throw new Error("the archive has an invalid header");
+      if (!(size >= 0) || (type === "x" && size > maxPaxBytes)) throw new Error("the archive has an invalid header");
       if (type === "x" && start + size > pending.length) break;
       paxSize = type === "x" ? defusePax(pending.subarray(start, start + size)) : undefined;
       if (type === "3" || type === "4") makeRegular(header);
