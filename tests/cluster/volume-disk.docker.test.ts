@@ -92,7 +92,7 @@ test.for(["file", "device"])("the volumes move to XFS on a %s", { tags: ["slow"]
   await cutPower(`rm -r ${volumes}; mv ${volumes}.old ${volumes}; sed -i s/done/switching/ ${m1.dir}/agent/volume-disk.json`);
   await expectAllWrites("xfs");
   onHost(`truncate -s 2G device; losetup --set-capacity ${device}`);
-  expect(await m1.run(`mesolite volume-disk ${kind === "file" ? "--size 2G" : ""}`)).toMatch(/1\d{3} MiB of 2048 MiB/);
+  expect(await m1.run(`mesolite volume-disk ${kind === "file" ? "--size 2G" : ""}`)).toMatch(/1\.\d GiB of 2 GiB/);
   await expectRefusal("--size 1G", kind === "file" ? "cannot shrink" : "already in");
 
   const [hide, show] =
