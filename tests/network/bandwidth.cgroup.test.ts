@@ -152,12 +152,7 @@ test.each<[string, readonly string[], string, string]>([
     "tc qdisc add dev e0 root handle 4d65: htb",
     "another agent manages the queueing discipline of e0",
   ],
-  [
-    "neither tc nor nft",
-    ["--eth0_name=e0", fast],
-    "mount --bind $EMPTY /usr/sbin",
-    "tc was not found: install iproute2",
-  ],
+  ["neither tc nor nft", ["--eth0_name=e0", fast], "mount --bind $EMPTY /usr/sbin", "tc was not found: install iproute2"],
   [
     "a kernel without HTB",
     ["--eth0_name=e0", fast],

@@ -33,12 +33,13 @@ export function addDoctorCommand(program: Command): void {
         const managed = await checkManagedCluster(command);
         const daemons = await examine(addresses, managed.coversZooKeeper ? async () => ({}) : checkZooKeeper);
         const { marathon } = addresses;
-        const reported = daemons.some(({ kind }) => kind === "marathon") ? await reportedOpenPorts(marathon) : undefined;
+        const hasMarathon = daemons.some(({ kind }) => kind === "marathon");
+        const reported = hasMarathon ? await reportedOpenPorts(marathon) : undefined;
         const others = await checkOpenPorts([...namedOpenPorts(command), ...(reported?.ports ?? [])]);
         const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? []), ...managed.unchecked];
         const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
-        await print(await backupWarnings(marathon));
+        if (hasMarathon) await print(await backupWarnings(marathon));
         if (managed.programs) await print(managed.programs);
         if (managed.network) await print(managed.network.text);
         if (managed.containers) await print(managed.containers.text);

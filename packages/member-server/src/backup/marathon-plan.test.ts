@@ -25,7 +25,11 @@ test("a secret that was only re-encrypted is no change", async () => {
 test("finds the volumes that were deleted since the backup, but not the retained or moved ones", async () => {
   const named = (name) => ({ [`named-volumes/${name}`]: { appId: `/${name}`, instanceId: name } });
   const resident = (name) => ({ [`instances/${name}`]: { appId: `/${name}`, id: name, reservation: {} } });
-  const backup = Object.assign({ "instances/web": { appId: "/web", id: "web" } }, ...["a", "b", "c"].map(named), ...["d", "e", "f"].map(resident));
+  const backup = Object.assign(
+    { "instances/web": { appId: "/web", id: "web" } },
+    ...["a", "b", "c"].map(named),
+    ...["d", "e", "f"].map(resident),
+  );
   const current = { ...named("b"), "retained-volumes/c": {}, "retained-volumes/e": {}, "apps/f": {} };
   expect(await deletedVolumes(storeOf(current), storeOf(backup))).toEqual(["/a", "/d"]);
 });
