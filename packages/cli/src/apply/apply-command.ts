@@ -20,7 +20,7 @@ export function addApplyCommand(program: Command): void {
       'remove the project with its volumes and secrets after this time, such as 3d, or "never"',
       secondsOf,
     )
-    .option("-y, --yes", "upload large files without asking for confirmation")
+    .option("-y, --yes", "upload large files, or apply an outdated checkout, without asking")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
   addAddresses(addWaitOptions(addProjectOptions(addImageOptions(addOrphansOption(addConsentOptions(command))))))
     .addHelpText(
