@@ -40,7 +40,8 @@ export async function shutDown(trial: Trial, random: Random): Promise<void> {
 export async function deleteRules(trial: Trial, random: Random): Promise<void> {
   const machine = random.pick(trial.cluster.servers);
   trial.record(`# On the machine "${machine.name}", delete Mesolite's nftables tables.`);
-  const tables = (await machine.run("nft list tables | grep mesolite")).trim().split("\n");
+  // The resolver's table has no effect while the DNS server runs, and is loaded again when it stops.
+  const tables = (await machine.run("nft list tables | grep mesolite | grep -v resolver")).trim().split("\n");
   const forEachTable = (verb: string): Promise<string> => machine.run(tables.map((table) => `nft ${verb} ${table}`).join(" && "));
   await forEachTable("delete");
   await eventually("the tables are back", () => forEachTable("list"), 10_000);
