@@ -25,7 +25,7 @@ const apps = [
 ];
 const waits = { id: "/shop/recommender", cmd: serves, cpus: 1, mem: 3072, instances: 8, labels: { team: "shop" } };
 
-const image = "debian-busybox:12";
+const image = "mesolite-pictures:1";
 const composeFile = (version) => `name: store
 x-server: &server
   image: ${image}
