@@ -45,7 +45,17 @@ engine_is_up() {
   [ -S "$socket" ] && /usr/bin/docker -H "unix://$socket" version > /dev/null 2>&1
 }
 
+# A cgroup v1 hierarchy with groups outlives its mount, and Docker then reports neither usage nor OOM kills.
+remount_net_cls() {
+  if grep -q :net_cls: /proc/self/cgroup && ! grep -q ' cgroup .*net_cls' /proc/mounts; then
+    say "mounting the net_cls cgroup hierarchy, which is still in use"
+    mkdir -p /sys/fs/cgroup/net_cls
+    mount -t cgroup -o net_cls net_cls /sys/fs/cgroup/net_cls
+  fi
+}
+
 start_engine() {
+  remount_net_cls
   if engine_is_up; then say "a Docker Engine is listening on $socket"; return; fi
   dockerd=$(command -v dockerd || echo /usr/sbin/dockerd)
   [ -x "$dockerd" ] || fail "dockerd is not installed"
