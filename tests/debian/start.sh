@@ -3,7 +3,9 @@
 cd /mnt || exit
 npm install --global --offline --loglevel=error --no-progress ./mesolite-*.tgz
 units=$(npm root --global)/mesolite/systemd
-mkdir -p /etc/mesos
+mkdir -p /etc/mesos /etc/mesos-slave
+# The checks reserve more than the virtual machine's one CPU.
+echo cpus:2 > /etc/mesos-slave/resources
 echo localhost:5050 > /etc/mesos/zk
 systemctl enable --now "$units/mesos-master.service" "$units/marathon.service" "$units/mesos-slave.service"
 node --test --test-concurrency=1 --test-reporter=spec checks/*.mjs && exit

@@ -8,7 +8,7 @@ const usedSecs = (container) =>
     : Number(container.read("cpuacct", "cpuacct.usage")) / 1e9;
 
 void test("two busy tasks share a CPU 4:1, in proportion to their cpus", async (t) => {
-  const cmd = "exec taskset -c 1 sh -c 'while :; do :; done'";
+  const cmd = "exec taskset -c 0 sh -c 'while :; do :; done'";
   const large = await runApp(t, { id: "/large", cmd, cpus: 0.8 });
   const small = await runApp(t, { id: "/small", cmd, cpus: 0.2 });
   const before = [usedSecs(large), usedSecs(small)];
