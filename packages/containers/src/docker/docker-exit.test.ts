@@ -32,3 +32,12 @@ test.each([
   const machine = () => ({ totalBytes: 10_000 * 2 ** 20, availableBytes: availableMiB * 2 ** 20, freeSwapBytes: 0 });
   expect(memoryLimitationOf(response as never, () => kills, { machine })?.message).toMatch(message);
 });
+
+test.each([
+  [137, "id", "REASON_CONTAINER_LIMITATION_MEMORY"],
+  [137, "other", undefined],
+  [1, "id", undefined],
+])("the kernel's log shows an OOM kill that the engine has missed (status %i, victim %s)", (ExitCode, victimOf, reason) => {
+  const response = { Id: "id", State: { OOMKilled: false, ExitCode }, HostConfig: { Memory: 2 ** 30 } };
+  expect(memoryLimitationOf(response as never, () => [{ victimOf, limitOf: victimOf }])?.reason).toBe(reason);
+});
