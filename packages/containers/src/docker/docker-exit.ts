@@ -91,15 +91,21 @@ async function wasStopped(engine: Engine, id: string, finishedAtMs: number): Pro
   }
 }
 
-/** The engine sets `OOMKilled` whether the container or the machine ran out of memory, and even if the container has succeeded. */
+const statusAfterSigkill = 137;
+
+/**
+ * The engine sets `OOMKilled` whether the container or the machine ran out of memory, and even if the container has succeeded. It
+ * misses the kill if it cannot watch the container's cgroup.
+ */
 export function memoryLimitationOf(
   { Id, State, HostConfig: { Memory = 0 } }: InspectResponse,
   oomKills: OomKills = kernelOomKills,
   meter: Pick<MemoryMeter, "machine"> = new MemoryMeter(),
 ): Limitation | undefined {
-  if (!State.OOMKilled || State.ExitCode === 0) return undefined;
+  if (State.OOMKilled ? State.ExitCode === 0 : State.ExitCode !== statusAfterSigkill) return undefined;
   const reason = "REASON_CONTAINER_LIMITATION_MEMORY";
   const last = oomKills().findLast(({ victimOf }) => victimOf.includes(Id));
+  if (!State.OOMKilled && !last) return undefined;
   if (Memory === 0 || (last && !last.limitOf?.includes(Id))) return killedForMachine;
   const limit = formatBytes(Memory);
   // Without the kernel's record, the limit is the cause only if the machine has ample room for it.
