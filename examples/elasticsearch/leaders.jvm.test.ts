@@ -31,6 +31,11 @@ test("an index survives the failover of the master and Marathon", async (context
   await waitFor(cluster, app, "another Marathon leads, under another master", async () =>
     /^127\.0\.0\.1:8080\nhttp:\/\/127\.0\.0\.[13]:/.test(await cluster.type(info)),
   );
+  // Until then, `apply` refuses to stop an instance whose agent it does not see.
+  await waitFor(cluster, app, "all agents have found the new master", async () => {
+    const { slaves } = JSON.parse(await cluster.type("curl -sSfL 127.0.0.1:5050/slaves"));
+    return slaves.filter(({ active }) => active).length === ips.length;
+  });
   expect(await taskIds()).toEqual(before);
   expect(await cluster.type(update, serverTimeoutMs)).toMatch(/"count":5\b.*"failed":0\b/);
 });
