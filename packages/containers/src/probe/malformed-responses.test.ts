@@ -1,4 +1,6 @@
 /** Tests probes against misbehaving servers. Each probe must return a result with a clear message within its timeout. */
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { badResponses, floods, sends, stallsAfter, misbehavingServer } from "../../../../tests/support/misbehaving-server.ts";
 import { probeHttp, probeTcp } from "./network-probes.ts";
@@ -48,15 +50,23 @@ test("an endless or truncated body fails the check and reports the status", asyn
 test("discards a large body instead of buffering it", async () => {
   const size = 192 * 1024 * 1024;
   const piece = Buffer.alloc(1024 * 1024);
-  const before = process.memoryUsage().arrayBuffers;
-  let peak = 0;
+  setFlagsFromString("--expose-gc");
+  const retained = (): number => {
+    // The second collection waits until the first has freed its buffers.
+    runInNewContext("gc(); gc()");
+    return process.memoryUsage().arrayBuffers;
+  };
+  const before = retained();
+  let nearTheEnd = Infinity;
   const result = await get(
     () => (socket) => {
       socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${size}\r\n\r\n`);
       let left = size / piece.length;
       const send = (): void => {
-        peak = Math.max(peak, process.memoryUsage().arrayBuffers - before);
-        while (left > 0 && (left--, socket.write(piece)));
+        while (left > 0) {
+          if (--left === 0) nearTheEnd = retained() - before;
+          if (!socket.write(piece)) break;
+        }
       };
       socket.on("drain", send);
       send();
@@ -64,7 +74,7 @@ test("discards a large body instead of buffering it", async () => {
     60_000,
   );
   expect(result).toEqual({ kind: "http", statusCode: 200 });
-  expect(peak).toBeLessThan(size / 2);
+  expect(nearTheEnd).toBeLessThan(size / 2);
 });
 
 test("reduces untrusted text to one short line in the message", async () => {
