@@ -96,9 +96,11 @@ function checkSettled({ leadingMarathon, agents, copies }: World): void {
   const leaked = held.find((one) => !one.disk?.persistence && !state.instances.get(holderOf(one)?.instanceId ?? ""));
   if (leaked) throw new Violation("copies", `${leaked.name} is still reserved for ${holderOf(leaked)?.instanceId}`);
   const mounted = new Set(agents.flatMap(({ host }) => host.alive().flatMap(volumesOf)));
-  for (const { id, appId, state: status, persistenceId } of allVolumes(state)) {
-    // The launch that would have created the volume never reached its agent.
-    if (status === "missing" && copies.launchesOn(id) === 0 && !copies.isDisposable(id)) continue;
+  const agentIds = new Set(agents.map(({ agent }) => agent?.state.info.id?.value));
+  for (const { id, appId, agentId, state: status, persistenceId } of allVolumes(state)) {
+    // The launch that would have created the volume never reached its agent. An agent that crashed before it had stored its first
+    // ID cannot report that, so Marathon waits for it as for any lost machine.
+    if ((status === "missing" || !agentIds.has(agentId)) && copies.launchesOn(id) === 0 && !copies.isDisposable(id)) continue;
     if (status !== "deleting" && !ids.includes(persistenceId)) throw new Violation("copies", `volume ${id} of ${appId} is lost`);
     if ((status === "in-use") !== mounted.has(id))
       throw new Violation("copies", `volume ${id} of ${appId} is ${status}, and ${mounted.has(id) ? "a" : "no"} task uses it`);
