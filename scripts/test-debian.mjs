@@ -9,8 +9,8 @@
 //   npm run test:debian -- --measure v2     runs bench/neighbours.mjs (all cases, or the named ones) instead of the checks
 //
 // It needs root, debootstrap and qemu-system-x86. The CPU is emulated and about ten times slower than the host, so a run takes
-// over 10 minutes for each machine. The first run takes about 5 more for each base system, which is cached in
-// ~/.cache/mesolite-debian. Keep the host idle, because the daemons time out with less CPU.
+// about an hour of one core for each machine. The first run takes about 5 minutes more for each base system, which is cached in
+// ~/.cache/mesolite-debian. Keep the host idle for --measure.
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -230,9 +230,10 @@ async function boot({ release, kind }, base, disk) {
   const fast = "mitigations=off init_on_alloc=0 norandmaps";
   const kernel = `${fast} root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[kind] ?? ""}`;
   const drive = (file, more) => ["-drive", `file=${file},format=raw,if=virtio,${more}`];
-  // Debian 13's kernel has panicked under multi-threaded emulation, so it gets one CPU. Its clock then counts one nanosecond for each
-  // instruction, because the timeouts are meant for a real CPU.
-  const cpus = release === "13" ? ["-accel", "tcg", "-icount", "shift=0"] : ["-accel", "tcg,thread=multi", "-smp", "2"];
+  // The clock counts one nanosecond for each instruction, because the timeouts are meant for a real CPU. That rules out multi-threaded
+  // emulation, which the benchmark needs, and under which Debian 13's kernel has panicked.
+  const isParallel = measures && release === "12";
+  const cpus = isParallel ? ["-accel", "tcg,thread=multi", "-smp", "2"] : ["-accel", "tcg", "-icount", "shift=0"];
   const machine = spawn(
     "qemu-system-x86_64",
     [
