@@ -1,9 +1,12 @@
 import { expect, test } from "vitest";
 import { runSeed } from "../src/run-seed.ts";
 
-for (const seed of [1, 2])
-  test(`the invariants hold when each new master has an adopted registry (seed ${seed})`, { tags: ["slow"] }, () => {
+test("the invariants hold when each new master has an adopted registry", { tags: ["slow"] }, () => {
+  // Every new feature changes what a seed does, so this searches for two in which the master's wait for the agents ends.
+  let found = 0;
+  for (let seed = 1; seed <= 10 && found < 2; seed++) {
     const { tasks, cells } = runSeed(seed, { adoptsRegistry: true });
-    expect(cells).toContain("master: leading x recoveredAgentsTimedOut");
-    expect(tasks).toBeGreaterThan(20);
-  });
+    if (tasks > 20 && [...cells].includes("master: leading x recoveredAgentsTimedOut")) found++;
+  }
+  expect(found).toBe(2);
+});
