@@ -14,7 +14,7 @@ function view(all: readonly ReturnType<typeof instance>[], force = false): never
     instances: { all: () => all, countWhere: (_: string, matches: (one: object) => boolean) => all.filter(matches).length },
     deployments: { hasApp: () => false },
     evacuations: new Map([["old", { agentId: "old", force, unmovableApps: [] }]]),
-    kills: { draining: new Map(), waiting: new Set(), inFlight: new Map() },
+    kills: { shuttingDown: new Set(), draining: new Map(), waiting: new Set(), inFlight: new Map() },
   } as never;
 }
 

@@ -39,6 +39,8 @@ export class SafeEvacuations {
       const hasHostData = app.container?.volumes.some(({ hostPath }) => hostPath?.startsWith(hostDataRoot));
       if (hasHostData && (!evacuation.leaveData || isComposeService(app))) continue;
       if (app.container?.volumes.some(({ named }) => named) || evacuation.unmovableApps.includes(appId)) continue;
+      // A machine that shuts down stops its instances, whether or not it is being evacuated.
+      if (kills.shuttingDown.has(id)) continue;
       if (!this.#up.has(id) || !isRunning(instance) || !isStopped(instance)) continue;
       const min = Math.ceil(app.instances * app.upgradeStrategy.minimumHealthCapacity) - (app.instanceNumbers ? 1 : 0);
       const up = instances.countWhere(appId, isUp);

@@ -435,8 +435,8 @@ export class MarathonOperator {
   }
 
   /**
-   * Called when Marathon is about to roll back an overdue deployment. The time at which the rollback is persisted is unknown, so
-   * it is treated as a pending write.
+   * Called when Marathon is about to change apps on a timer, as in a rollback or an expiry. The time at which that is persisted is
+   * unknown, so it is treated as a pending write.
    */
   overdue(): void {
     this.writes.asked("*");
