@@ -69,3 +69,14 @@ test("closes connections at the end of a term, so that their messages cannot rea
   await term.end();
   await vi.waitFor(() => expect(broken).toEqual([master.pid("master")]));
 });
+
+test("closes connections at the start of a term, so that messages to the standby cannot reach the leader", async () => {
+  const broken: string[] = [];
+  const [master, agent] = [await nodeOf(), await nodeOf(broken)];
+  agent.link(master.pid("master"));
+  agent.send("slave(1)", master.pid("master"), "mesos.internal.PingSlaveMessage", new Uint8Array());
+  await vi.waitFor(() => expect(master.stats.received).toBe(1));
+  const term = await begin(master, []);
+  cleanups.push(() => term.end());
+  await vi.waitFor(() => expect(broken).toEqual([master.pid("master")]));
+});
