@@ -141,6 +141,8 @@ export class MasterTerm implements Term {
 
   /** Loads the registry and passes it to a new core. Resolves when the core has processed it. */
   static async begin(parts: MasterTermParts): Promise<MasterTerm> {
+    // A partition can hold a reregistration that was sent to the standby, and its list of tasks may be outdated by now.
+    parts.node.disconnect();
     const meters = new MasterMeters();
     const store = meters.store(parts.store);
     const recovered = await store.load();

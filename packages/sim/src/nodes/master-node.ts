@@ -70,8 +70,8 @@ export class MasterNode {
   /** Replaced each time this master becomes the leader. */
   #authentication: AuthenticationServer;
   #challenges = 0;
-  /** The number of times that this master has stopped leading. Its connections close each time. */
-  #terms = 0;
+  /** The number of times that this master has closed its connections, which it does when a term starts or ends. */
+  #disconnects = 0;
   #downMs = 0;
 
   constructor(parts: MasterNodeParts) {
@@ -104,7 +104,7 @@ export class MasterNode {
     const { contender } = this;
     this.streams = new SchedulerStreams({ ...parts, master: { incarnation, deliver: (event) => this.process.deliver(event) } });
     parts.network.listen(this.address, {
-      incarnation: () => (contender ? contender.incarnation && contender.incarnation + this.#terms : incarnation()),
+      incarnation: () => (contender ? contender.incarnation && contender.incarnation + this.#disconnects : incarnation()),
       receive: (from, message, to) => {
         const id = to.slice(0, to.indexOf("@"));
         if (isAuthenticationSession(id)) this.#authentication.receive(from, id, message as AuthenticateeMessage);
@@ -206,6 +206,7 @@ export class MasterNode {
   }
 
   #begin(term?: Term): void {
+    if (this.contender) this.#disconnect();
     this.process.start(term);
     if (this.#listed) this.whitelist(this.#listed);
   }
@@ -225,11 +226,15 @@ export class MasterNode {
     });
   }
 
+  #disconnect(): void {
+    this.#disconnects++;
+    this.#parts.network.processEnded(this.address);
+  }
+
   #termEnded(): void {
     this.process.crash();
     this.#authentication = this.#newAuthentication();
-    this.#terms++;
-    this.#parts.network.processEnded(this.address);
+    this.#disconnect();
     const unanswered = [...this.#requests.values()];
     this.#requests.clear();
     for (const answer of unanswered) answer(undefined);
