@@ -42,5 +42,5 @@ jobs:
             node:20.19.0-bookworm sh -ec '
               cp -R /checkout/. /srv; mount --make-rshared /; cd /srv
               [ "$PART" != change ] || exec bash .ci/run
-              sh scripts/setup-debian.sh; apt-get install --yes debootstrap qemu-system-x86
+              sh scripts/setup-debian.sh; apt-get install --yes debootstrap python3-torch qemu-system-x86
               exec npm run verify -- $PART'
