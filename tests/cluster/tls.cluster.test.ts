@@ -1,7 +1,8 @@
 // @module-tag slow
 /** Tests a TLS-only cluster that uses certificates from `mesolite certs`, and the migration of a running cluster to TLS. */
 import { writeFileSync } from "node:fs";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { useClusterTls } from "../../packages/net/src/index.ts";
 import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { repository, runProgram } from "../support/program.ts";
@@ -81,7 +82,12 @@ test("an executor connects to its agent, and a framework to its master, over TLS
   const program = `${scratch.path}/executor.mjs`;
   const sdk = JSON.stringify(`${repository}/dist/sdk.js`);
   writeFileSync(program, `import { runExecutor } from ${sdk};\nrunExecutor({ launch: async (task) => ({ data: task.text }) });`);
-  process.env["MESOLITE_CA_FILE"] = ca;
+  vi.stubEnv("MESOLITE_CA_FILE", ca);
+  useClusterTls(undefined); // An earlier test file in this process may have read the environment already.
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    useClusterTls(undefined);
+  });
   const framework = await TestFramework.start(`https://127.0.0.1:${cluster.ports.master}`, "executors");
   const executor = { id: "e", command: `${process.execPath} ${program}` };
   const { data } = await framework.reaches(await framework.launch({ name: "a", executor, data: "secret" }), "TASK_FINISHED");
