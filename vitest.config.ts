@@ -26,7 +26,26 @@ const manifests = readdirSync("packages")
   .map((path) => readFileSync(path, "utf8"))
   .join();
 const keyOfManifests = () => manifests;
+
+/**
+ * Vitest reads every import through a getter, and through one more for each re-export. Once a module has loaded, this replaces its
+ * getters with their values. In an import cycle, a re-export can still be undefined, and keeps its getter.
+ */
+const plainExports = `
+for (const [name, value] of globalThis.Object.entries(__vite_ssr_exports__))
+  if (value !== undefined) globalThis.Object.defineProperty(__vite_ssr_exports__, name, { value, writable: true });
+for (const name in { __proto__: __vite_ssr_exports__ }); // V8 optimizes the properties of a prototype that is in use.
+`;
+
 const plugins: Vite.Plugin[] = [
+  {
+    name: "plain-exports",
+    enforce: "post",
+    transform: (code, path) =>
+      /\/packages\/(?!ui\/)[^/]+\/src\/.*\.ts$/.test(path) && !/^export let /m.test(code)
+        ? { code: code + plainExports, map: null }
+        : null,
+  },
   // Vitest loads `globalSetup` files in an environment of its own, to which `resolve` and `ssr` do not apply.
   { name: "sources-in-global-setup", configEnvironment: (name) => (name === "__vitest__" ? ssr : undefined) },
   {
