@@ -123,14 +123,14 @@ beforeAll(async () => {
   expect(await statusOf("ann", marathon, "POST /v2/apps", app("/shop/web", "shop"))).toBe(201);
   expect(await statusOf("admin", marathon, "POST /v2/apps", app("/bank/db", "bank"))).toBe(201);
   await deploymentsFinished();
-}, 30_000);
+});
 
 afterAll(async () => {
   await send("admin", marathon, "DELETE /v2/groups/?force=true");
   await deploymentsFinished();
   for (const daemon of [marathon, agent, master]) await daemon.stop();
   rmSync(dir, { recursive: true });
-}, 30_000);
+});
 
 test("each role can do its own work and nothing else", async () => {
   const [web, db] = [await taskOf("shop_web"), await taskOf("bank_db")];
@@ -197,4 +197,4 @@ test("streams and sessions end when their user is removed or gets other permissi
   await expect.poll(open, soon).toEqual([0, 0, 2]);
   for (const daemon of [master, agent]) expect(await statusOf("vera", daemon, "GET /state")).toBe(401);
   expect(await statusOf("ann", marathon, "GET /v2/apps")).toBe(401);
-}, 20_000);
+});

@@ -18,7 +18,7 @@ async function fillDisk(): Promise<() => void> {
   return restore;
 }
 
-test("a master starts on a full disk, and updates its files when there is space again", { timeout: 30_000 }, async () => {
+test("a master starts on a full disk, and updates its files when there is space again", async () => {
   const { a } = await withFakeZooKeeper();
   await a.stop();
   const keys = JSON.parse(a.read("clusterKeys")) as ClusterKeys;

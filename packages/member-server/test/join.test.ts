@@ -19,62 +19,58 @@ import { withFakeZooKeeper } from "./test-cluster.ts";
 const changed = (token: string, fields: Partial<JoinToken>): string =>
   formatJoinToken({ ...orThrow(parseJoinToken(token)), ...fields });
 
-test(
-  "every invalid join gets its own error, and leaves the cluster and the directory unchanged",
-  { timeout: 30_000 },
-  async () => {
-    const { cluster, a } = await withFakeZooKeeper();
-    const expiring = await a.client().createJoinToken({ role: "agent", lifetimeSeconds: 1 });
-    const revoked = await a.client().createJoinToken({ role: "agent" });
-    await a.client().revokeJoinToken(revoked.id);
-    const token = await a.token("agent");
-    const b = cluster.machine("b");
-    const before = (await a.client().status()).machines.map(({ id }) => id);
-    const rejects = (joining: Promise<unknown>, code: string) => expect(joining).rejects.toMatchObject({ code });
+test("every invalid join gets its own error, and leaves the cluster and the directory unchanged", async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const expiring = await a.client().createJoinToken({ role: "agent", lifetimeSeconds: 1 });
+  const revoked = await a.client().createJoinToken({ role: "agent" });
+  await a.client().revokeJoinToken(revoked.id);
+  const token = await a.token("agent");
+  const b = cluster.machine("b");
+  const before = (await a.client().status()).machines.map(({ id }) => id);
+  const rejects = (joining: Promise<unknown>, code: string) => expect(joining).rejects.toMatchObject({ code });
 
-    await rejects(b.join(token.slice(0, -3)), "invalidJoinToken");
-    await rejects(b.join(changed(token, { caSha256: "0".repeat(64) })), "caMismatch");
-    expect(a.auditLog).not.toContain("POST /v2/cluster/machines");
-    await rejects(b.join(changed(token, { secret: "00" })), "invalidJoinToken");
-    await rejects(b.join(revoked.token), "joinTokenRevoked");
-    await rejects(b.join(token, { role: "master" }), "joinTokenRole");
-    await rejects(b.join(token, { name: "A" }), "nameInUse");
-    await expect(b.join(token, { name: "a" })).rejects.toThrow(/Choose another name with --name\. If .* lost for good/);
-    await rejects(b.join(token, { ip: a.options.ip }), "ipInUse");
-    await rejects(b.join(token, { ip: "0.0.0.0" }), "invalidField");
-    await rejects(b.join(changed(token, { addresses: [{ ip: b.options.ip, port: cluster.ports.cluster }] })), "unavailable");
-    await sleep(Math.max(0, expiring.expiresAtMs - Date.now()) + 5);
-    await rejects(b.join(expiring.token), "joinTokenExpired");
+  await rejects(b.join(token.slice(0, -3)), "invalidJoinToken");
+  await rejects(b.join(changed(token, { caSha256: "0".repeat(64) })), "caMismatch");
+  expect(a.auditLog).not.toContain("POST /v2/cluster/machines");
+  await rejects(b.join(changed(token, { secret: "00" })), "invalidJoinToken");
+  await rejects(b.join(revoked.token), "joinTokenRevoked");
+  await rejects(b.join(token, { role: "master" }), "joinTokenRole");
+  await rejects(b.join(token, { name: "A" }), "nameInUse");
+  await expect(b.join(token, { name: "a" })).rejects.toThrow(/Choose another name with --name\. If .* lost for good/);
+  await rejects(b.join(token, { ip: a.options.ip }), "ipInUse");
+  await rejects(b.join(token, { ip: "0.0.0.0" }), "invalidField");
+  await rejects(b.join(changed(token, { addresses: [{ ip: b.options.ip, port: cluster.ports.cluster }] })), "unavailable");
+  await sleep(Math.max(0, expiring.expiresAtMs - Date.now()) + 5);
+  await rejects(b.join(expiring.token), "joinTokenExpired");
 
-    const skewed = createServer({ cert: a.read("certificate"), key: a.read("key") }, (_request, response) =>
-      response.setHeader("Date", new Date(Date.now() + 86_400_000).toUTCString()).end(a.read("ca")),
-    );
-    onTestFinished(() => void skewed.close());
-    await once(skewed.listen(cluster.ports.zookeeper, a.options.ip), "listening");
-    await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.zookeeper }] })), "clockSkew");
+  const skewed = createServer({ cert: a.read("certificate"), key: a.read("key") }, (_request, response) =>
+    response.setHeader("Date", new Date(Date.now() + 86_400_000).toUTCString()).end(a.read("ca")),
+  );
+  onTestFinished(() => void skewed.close());
+  await once(skewed.listen(cluster.ports.zookeeper, a.options.ip), "listening");
+  await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.zookeeper }] })), "clockSkew");
 
-    expect(existsSync(b.layout.key)).toBe(false);
+  expect(existsSync(b.layout.key)).toBe(false);
 
-    const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
-    const machine = { name: "b", role: "agent", ip: b.options.ip, ports: defaultPorts } as const;
-    const request = (nowMs = Date.now()) => joinRequest(orThrow(parseJoinToken(token)), machine, key, nowMs);
-    const post = (body: unknown) => a.client().connection.request("POST", "/v2/cluster/machines", { body });
-    await rejects(post(request(Date.now() - 120_000)), "clockSkew");
-    await rejects(post({ protocol: 0, minProtocol: 0 }), "versionTooOld");
-    await rejects(post({ ...request(), protocol: 9, minProtocol: 9 }), "versionTooOld");
-    await rejects(post({ ...request(), publicKey: publicPem(createPrivateKey(a.read("key"))) }), "invalidKey");
-    await rejects(post({ ...request(), publicKey: publicPem(generateKeyPairSync("ed25519").privateKey) }), "invalidKey");
-    await rejects(post({ ...request(), ports: { ...defaultPorts, agent: 0 } }), "invalidField");
-    await rejects(post("{"), "invalidJson");
-    await rejects(post("x".repeat(100_000)), "payloadTooLarge");
+  const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+  const machine = { name: "b", role: "agent", ip: b.options.ip, ports: defaultPorts } as const;
+  const request = (nowMs = Date.now()) => joinRequest(orThrow(parseJoinToken(token)), machine, key, nowMs);
+  const post = (body: unknown) => a.client().connection.request("POST", "/v2/cluster/machines", { body });
+  await rejects(post(request(Date.now() - 120_000)), "clockSkew");
+  await rejects(post({ protocol: 0, minProtocol: 0 }), "versionTooOld");
+  await rejects(post({ ...request(), protocol: 9, minProtocol: 9 }), "versionTooOld");
+  await rejects(post({ ...request(), publicKey: publicPem(createPrivateKey(a.read("key"))) }), "invalidKey");
+  await rejects(post({ ...request(), publicKey: publicPem(generateKeyPairSync("ed25519").privateKey) }), "invalidKey");
+  await rejects(post({ ...request(), ports: { ...defaultPorts, agent: 0 } }), "invalidField");
+  await rejects(post("{"), "invalidJson");
+  await rejects(post("x".repeat(100_000)), "payloadTooLarge");
 
-    expect((await a.client().status()).machines.map(({ id }) => id)).toEqual(before);
-    expect((await a.client().joinTokens()).map(({ id }) => id)).toEqual([orThrow(parseJoinToken(token)).id]);
-    expect(existsSync(b.layout.machine)).toBe(false);
-  },
-);
+  expect((await a.client().status()).machines.map(({ id }) => id)).toEqual(before);
+  expect((await a.client().joinTokens()).map(({ id }) => id)).toEqual([orThrow(parseJoinToken(token)).id]);
+  expect(existsSync(b.layout.machine)).toBe(false);
+});
 
-test("concurrent joins at two masters both succeed, unless they have the same name", { timeout: 30_000 }, async () => {
+test("concurrent joins at two masters both succeed, unless they have the same name", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "master", a);
   const tokens = [await a.token("agent"), await b.token("agent")];
@@ -87,36 +83,32 @@ test("concurrent joins at two masters both succeed, unless they have the same na
   await eventually("both masters have all machines", () => [a, b].every(({ state }) => state.machines.length === 5), 5_000);
 });
 
-test(
-  "an interrupted join resumes with the same identity, also if ZooKeeper's response is lost",
-  { timeout: 30_000 },
-  async () => {
-    const { zookeeper, cluster, a } = await withFakeZooKeeper();
-    let writes = 0;
-    zookeeper.onRequest = ({ kind }) => (kind === "setData" && ++writes % 2 === 1 ? "responseLost" : undefined);
-    const token = await a.token("master");
-    expect(await a.client().joinTokens()).toHaveLength(1);
-    writes = 0;
-    const b = cluster.machine("b");
-    const { config } = await b.join(token);
-    for (const file of [b.layout.machine, b.layout.clusterKeys]) rmSync(file); // A kill before the last files were written.
-    expect((await a.client().addresses()).master).toHaveLength(1);
-    await expect(b.join(changed(token, { secret: "00" }))).rejects.toMatchObject({ code: "invalidJoinToken" });
+test("an interrupted join resumes with the same identity, also if ZooKeeper's response is lost", async () => {
+  const { zookeeper, cluster, a } = await withFakeZooKeeper();
+  let writes = 0;
+  zookeeper.onRequest = ({ kind }) => (kind === "setData" && ++writes % 2 === 1 ? "responseLost" : undefined);
+  const token = await a.token("master");
+  expect(await a.client().joinTokens()).toHaveLength(1);
+  writes = 0;
+  const b = cluster.machine("b");
+  const { config } = await b.join(token);
+  for (const file of [b.layout.machine, b.layout.clusterKeys]) rmSync(file); // A kill before the last files were written.
+  expect((await a.client().addresses()).master).toHaveLength(1);
+  await expect(b.join(changed(token, { secret: "00" }))).rejects.toMatchObject({ code: "invalidJoinToken" });
 
-    const resumed = await b.join(token);
-    expect(resumed).toEqual({ config: { ...config, joinedAtMs: expect.any(Number) }, isNew: true });
-    await (
-      await b.start()
-    ).ready;
-    await eventually("the first master lists the second", () => a.read("marathons").includes(b.options.ip), 5_000);
-    await a.client().revokeJoinToken(orThrow(parseJoinToken(token)).id);
-    expect(await b.join(token)).toEqual({ ...resumed, isNew: false });
-    await expect(b.join(changed(token, { caSha256: "0".repeat(64) }))).rejects.toMatchObject({ code: "conflict" });
-    expect(await createCluster(a.options)).toMatchObject({ isNew: false });
-  },
-);
+  const resumed = await b.join(token);
+  expect(resumed).toEqual({ config: { ...config, joinedAtMs: expect.any(Number) }, isNew: true });
+  await (
+    await b.start()
+  ).ready;
+  await eventually("the first master lists the second", () => a.read("marathons").includes(b.options.ip), 5_000);
+  await a.client().revokeJoinToken(orThrow(parseJoinToken(token)).id);
+  expect(await b.join(token)).toEqual({ ...resumed, isNew: false });
+  await expect(b.join(changed(token, { caSha256: "0".repeat(64) }))).rejects.toMatchObject({ code: "conflict" });
+  expect(await createCluster(a.options)).toMatchObject({ isNew: false });
+});
 
-test("an agent machine gets no cluster key, and secrets are readable only by their owner", { timeout: 30_000 }, async () => {
+test("an agent machine gets no cluster key, and secrets are readable only by their owner", async () => {
   const { cluster, zk, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   expect([...b.running].sort()).toEqual(["agent", "dns", "proxy"]);
@@ -147,7 +139,7 @@ test("an agent machine gets no cluster key, and secrets are readable only by the
   await expect(createCluster({ ...cluster.machine("other").options, zk })).rejects.toMatchObject({ code: "conflict" });
 });
 
-test("an adopted cluster rejects a master that would ignore its secret key", { timeout: 30_000 }, async () => {
+test("an adopted cluster rejects a master that would ignore its secret key", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   await a.stop();
   writeFileSync(a.layout.clusterKeys, JSON.stringify({ ...JSON.parse(a.read("clusterKeys")), secretKey: "a2V5" }));

@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withFakeZooKeeper } from "./test-cluster.ts";
 
-test("an agent machine lists the members, also if an earlier release has stored its view", { timeout: 30_000 }, async () => {
+test("an agent machine lists the members, also if an earlier release has stored its view", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   await expect.poll(() => JSON.parse(b.read("view")).revision).toBe(a.state.revision);

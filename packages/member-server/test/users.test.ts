@@ -5,7 +5,7 @@ import { withFakeZooKeeper } from "./test-cluster.ts";
 const rejects = (request: Promise<unknown>, code: string) => expect(request).rejects.toMatchObject({ code });
 const loginOf = ({ name, password }: NewUser) => ({ principal: name, secret: password });
 
-test("users are added, reset and removed, and every machine follows", { timeout: 30_000 }, async () => {
+test("users are added, reset and removed, and every machine follows", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   const soon = { timeout: 5_000 };
