@@ -13,7 +13,11 @@ export const move = { kind: "move", target: "/shop/db", to: "host-1" };
 
 /** Starts the apps on host-0. */
 export function running(...apps: object[]): FakeCluster {
-  const c = cluster(3, { backupRepository: "/backups" });
+  return runningWith({}, ...apps);
+}
+
+export function runningWith(config: object, ...apps: object[]): FakeCluster {
+  const c = cluster(3, { backupRepository: "/backups", ...config });
   c.dispatch({ kind: "backupsChecked", listing: { backups: [], recorded: 0 } });
   c.away.add("agent-1").add("agent-2");
   for (const app of apps.length > 0 ? apps : [resident("/shop/db")]) expect(c.http("POST", "/v2/apps", app).status).toBe(201);

@@ -16,6 +16,7 @@ import {
   route,
   run,
   running,
+  runningWith,
   show,
   start,
   transfer,
@@ -207,6 +208,31 @@ describe("a move", () => {
     for (let round = 0; round < 3; round++) finishAll(c);
     expect(show(c, id)).toMatchObject({ step: "failed", message: expect.stringContaining("returns to host-0") });
     expect(hosts(c)).toEqual(["host-0"]);
+  });
+
+  /** Moves an app whose first three tasks on the new machine crash after this time. */
+  function moveAndCrash(uptimeMs: number) {
+    const c = runningWith({ minReviveOffersIntervalMs: 200 }, mounting("/shop/db", named("data")));
+    const id = start(c, move);
+    const until = (isReached) => {
+      for (let tick = 0; tick < 200 && !isReached(); tick++) c.advance(100);
+    };
+    for (let pass = 0; pass < 5 && show(c, id).step !== "starting"; pass++) report(c);
+    for (let crash = 0; crash < 3; crash++) {
+      until(() => taskOf(c, "db"));
+      c.advance(uptimeMs);
+      c.update(taskOf(c, "db"), "TASK_FAILED");
+    }
+    c.advance(20_000);
+    return show(c, id);
+  }
+
+  it("returns if the app crashes a few seconds after each start", () => {
+    expect(moveAndCrash(6_000)).toMatchObject({ step: "failed", message: expect.stringContaining("returns to host-0") });
+  });
+
+  it("stays if the app recovers from early crashes", () => {
+    expect(moveAndCrash(1_500).step).toBe("done");
   });
 });
 
