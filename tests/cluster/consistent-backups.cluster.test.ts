@@ -77,9 +77,10 @@ describe.for([
     const container = { type: "MESOS", volumes: [{ containerPath: "data", persistent: { backup } }] };
     const cmd = `exec /usr/bin/python3 -c '${counter}' ${coldMiB} ${hotMiB}`;
     await json(`${url}/v2/apps`, { method: "POST", body: { id, cmd, cpus: 0.1, mem: 200, container } });
-    const live = await eventually("the volume exists", () => onlyEntry(`${cluster.directory}/agent/volumes/roles/${id}`));
-    await eventually("the task has counted for a while", () => count(live) > (coldMiB > 0 ? 2_500 : 100));
-    return live;
+    return eventually("the task has counted for a while", () => {
+      const live = onlyEntry(`${cluster.directory}/agent/volumes/roles/${id}`);
+      return count(live) > (coldMiB > 0 ? 2_500 : 100) && live;
+    });
   }
 
   async function backUpAndRead(id: string): Promise<string> {
