@@ -43,7 +43,7 @@ describe("a move", () => {
     report(c);
     c.offerFree();
     expect([hosts(c), show(c, id).step]).toEqual([["host-1"], "starting"]);
-    c.advance(3_000); // The app has no health check, so it must stay up for a moment.
+    c.advance(11_000); // The app has no health check, so it must stay up for a moment.
     expect(show(c, id).step).toBe("done");
     expect([summary(c), reserved(c, "agent-0")]).toEqual([["host-0 moved", "host-1 in-use"], ["disk"]]);
     expect(c.http("GET", "/v2/history?app=/shop/db").text).toContain("its volumes were moved to host-1");
@@ -66,7 +66,7 @@ describe("a move", () => {
     start(c, move);
     report(c);
     report(c);
-    c.advance(7_000);
+    c.advance(15_000);
     expect(c.transfers.size).toBe(1);
     report(c, { state: "failed" });
     expect(c.http("GET", route).json.operations).toMatchObject([{ step: "cancelled" }, { step: "failed" }, { step: "done" }]);

@@ -2,13 +2,13 @@
 import { oneLine } from "@mesolite/base";
 import { missingHostData, missingHostDataText } from "../volumes/missing-host-data.ts";
 import { counts, type Instance, isHealthy } from "../model/instance.ts";
-import { provenAtMs } from "../model/replace.ts";
 import { destinationOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
 import { awaitedMigration, failedMigrationText } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
+import { steadyMs } from "../versions/version-health.ts";
 import { homeOf } from "./check-destination.ts";
 import { endOperation } from "./end-operation.ts";
 import { putMessage } from "./put-operation.ts";
@@ -33,7 +33,9 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   const users = [...record.stops, ...(record.dependants ?? [])].flatMap((id) => state.root.apps.get(id) ?? []);
   // The restore of other data may take hours, and awaits the app itself.
   const needsOtherData = (app: App): boolean => !record.migrations && !!awaitedMigration(state, app);
-  const down = users.filter((app) => isDown(turn, record, app) && !needsOtherData(app));
+  // Without checks, only uptime shows that an app works on another machine.
+  const uptimeMs = record.wereHealthy ? steadyMs : undefined;
+  const down = users.filter((app) => isDown(turn, record, app, uptimeMs) && !needsOtherData(app));
   const [awaited] = [...down.filter((app) => !awaitedMigration(state, app)), ...due, ...down];
   if (!awaited) return endOperation(turn, record, "done");
   const lost = missingHostData(state, awaited);
@@ -43,9 +45,9 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   if (waitedMs < slowStartMs) return putMessage(turn, record, undefined);
   const isOverdue = waitedMs >= startTimeoutMs;
   const broken = down.filter(({ id }) => record.wereHealthy?.includes(id));
-  const isHopeless = ({ id }: App): boolean =>
-    (state.queue.get(id)?.backoff?.failures ?? 0) >= maxFailures ||
-    (isOverdue && !instancesOn(state, record, id).some(({ condition }) => condition === "Running"));
+  const isHopeless = (app: App): boolean =>
+    ((state.queue.get(app.id)?.backoff?.failures ?? 0) >= maxFailures && isDown(turn, record, app)) ||
+    (isOverdue && !instancesOn(state, record, app.id).some(({ condition }) => condition === "Running"));
   if (broken[0] && broken.every(isHopeless) && moveBack(turn, record, broken[0].id)) return;
   const advice = `\`mesolite explain ${awaited.id}\` shows why`;
   if (isOverdue)
@@ -79,11 +81,12 @@ function instancesOn({ instances }: MarathonState, record: VolumeOperationRecord
   ).filter(counts);
 }
 
-function isDown({ state, nowMs }: Turn, record: VolumeOperationRecord, app: App): boolean {
+/** @param uptimeMs how long an instance without health checks must have run */
+function isDown({ state, nowMs }: Turn, record: VolumeOperationRecord, app: App, uptimeMs?: number): boolean {
   if (app.lifecycle === "once" || app.schedule || endedOf(state, app) === app.instances) return false;
-  // Without checks, only uptime shows that the app works on another machine.
+  const hasChecks = app.healthChecks.length > 0;
   const isUp = (one: Instance): boolean =>
-    isHealthy(one, app.healthChecks.length > 0) && (!record.wereHealthy || provenAtMs(app, one) <= nowMs);
+    isHealthy(one, hasChecks) && (hasChecks || !uptimeMs || one.sinceMs + uptimeMs <= nowMs);
   const instances = instancesOn(state, record, app.id);
   return ownSets(record, app.id).length === 0 ? !instances.some(isUp) : !instances.every(isUp);
 }
