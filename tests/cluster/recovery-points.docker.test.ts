@@ -85,11 +85,11 @@ step("a copy that was written during a partition is reported", async () => {
 });
 
 step("a verification fails if the stored data is corrupt", async () => {
-  await asAdmin("config set backup.repository /var/tmp/repository");
+  await asAdmin("config set backup.repository /var/lib/repository");
   await run("exec db -- sh -c 'head -c 1000000 /dev/urandom > /data/table'");
   await run("volumes backup db");
   await poll(() => run("volumes verify db")).toContain("can be restored");
-  const packs = "find /var/tmp/repository/data -type f -size +900k";
+  const packs = "find /var/lib/repository/data -type f -size +900k";
   await on.a.run(`for pack in $(${packs}); do echo corrupt | dd of=$pack bs=1 seek=500000 conv=notrunc; done`);
   await expectFailure("volumes verify db", "The verification of /shop/db");
 });
