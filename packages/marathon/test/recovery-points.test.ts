@@ -231,6 +231,19 @@ describe("a move", () => {
     expect(moveAndCrash(6_000)).toMatchObject({ step: "failed", message: expect.stringContaining("returns to host-0") });
   });
 
+  it("returns if two apps crash in turn", () => {
+    const apps = ["db", "web"].map((name) => ({ ...mounting(`/shop/${name}`, named("data")), backoffFactor: 1 }));
+    const c = runningWith({ minReviveOffersIntervalMs: 200 }, ...apps);
+    const id = start(c, move);
+    for (let pass = 0; pass < 5 && show(c, id).step !== "starting"; pass++) report(c);
+    c.advance(3_000);
+    for (let crash = 0; crash < 12 && show(c, id).step === "starting"; crash++) {
+      c.update(taskOf(c, crash % 2 ? "db" : "web"), "TASK_FAILED");
+      c.advance(3_000);
+    }
+    expect(show(c, id)).toMatchObject({ step: "failed", message: expect.stringContaining("returns to host-0") });
+  });
+
   it("stays if the app recovers from early crashes", () => {
     expect(moveAndCrash(1_500).step).toBe("done");
   });
