@@ -46,9 +46,11 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   const isOverdue = waitedMs >= startTimeoutMs;
   const broken = down.filter(({ id }) => record.wereHealthy?.includes(id));
   const isHopeless = (app: App): boolean =>
-    ((state.queue.get(app.id)?.backoff?.failures ?? 0) >= maxFailures && isDown(turn, record, app)) ||
+    (state.queue.get(app.id)?.backoff?.failures ?? 0) >= maxFailures ||
     (isOverdue && !instancesOn(state, record, app.id).some(({ condition }) => condition === "Running"));
-  if (broken[0] && broken.every(isHopeless) && moveBack(turn, record, broken[0].id)) return;
+  // While all of them run, they may have recovered.
+  const crashed = broken.find((app) => isDown(turn, record, app));
+  if (crashed && broken.every(isHopeless) && moveBack(turn, record, crashed.id)) return;
   const advice = `\`mesolite explain ${awaited.id}\` shows why`;
   if (isOverdue)
     endOperation(
