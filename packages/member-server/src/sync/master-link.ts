@@ -153,7 +153,8 @@ export class MasterLink {
   }
 
   get #hasWholeView(): boolean {
-    return this.#replica.view.settings !== undefined && isCompleteView(this.#replica.view);
+    const { view } = this.#replica;
+    return view.addresses !== undefined && view.settings !== undefined && isCompleteView(view);
   }
 
   #dismiss(standing: Standing): void {
