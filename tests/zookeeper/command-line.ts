@@ -11,10 +11,10 @@ const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/j
 export async function zkCli(connectString: string, commands: readonly string[]): Promise<string[]> {
   const main = "org.apache.zookeeper.ZooKeeperMain";
   const args = ["-Xmx128m", ...shortRunJvmOptions, "-cp", jars, main, "-server", connectString];
-  const child = spawn("java", args, { stdio: ["pipe", "pipe", "pipe"] });
+  // Errors and results keep their order only in a single pipe.
+  const child = spawn("sh", ["-c", 'exec java "$@" 2>&1', "sh", ...args], { stdio: ["pipe", "pipe", "ignore"] });
   let output = "";
   child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  child.stderr.on("data", (chunk: Buffer) => (output += chunk.toString()));
   const ended = new Promise((resolve) => child.once("close", resolve));
   const force = setTimeout(() => child.kill("SIGKILL"), 30_000);
   child.stdin.end(`${commands.join("\n")}\n`);
