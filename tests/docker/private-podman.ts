@@ -41,7 +41,7 @@ export async function startPrivatePodman({ netns }: PrivateDockerdOptions): Prom
   const child = spawn(program, [...args, "system", "service", "--time=0", `unix://${socket}`], {
     stdio: ["ignore", log, log],
     cwd: directory, // conmon writes a file there when a container runs out of memory.
-    env: { ...process.env, CONTAINERS_CONF: config },
+    env: { ...process.env, CONTAINERS_CONF: config, TMPDIR: directory },
   });
   closeSync(log);
   await once(child, "spawn");
