@@ -69,7 +69,8 @@ function rig(options: Partial<EventStreamOptions> = {}, response = new SlowRespo
   return made;
 }
 
-const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+/** Waits for the work that is already queued in the shared budget. On a busy machine, that takes more than one turn. */
+const queuedWork = (): Promise<void> => new Promise((resolve) => streamBudget.add(() => (resolve(), "done")));
 const mib = 2 ** 20;
 const kib = new Uint8Array(1024);
 
@@ -80,12 +81,12 @@ function send({ stream }: Rig, frames: number): void {
 test("batches the frames of one turn, queues later ones, and writes each frame as its own HTTP chunk", async () => {
   const { response, stream } = rig();
   for (const frame of ["a", "b", "c"]) stream.send(frame);
-  await nextTurn();
+  await queuedWork();
   for (const frame of ["d", "e"]) stream.send(frame);
-  await nextTurn();
+  await queuedWork();
   expect(response.written).toEqual([3]);
   response.take();
-  await nextTurn();
+  await queuedWork();
   expect(response.written).toEqual([3, 2]);
   for (const frame of ["f", "g"]) stream.send(frame);
   stream.close();
@@ -104,22 +105,22 @@ test("shares the per-turn budget with all other streams", async () => {
   };
   streamBudget.add(spend);
   stream.send("a");
-  for (let turns = 0; turns < 3; turns++) await nextTurn();
+  for (let turns = 0; turns < 3; turns++) await queuedWork();
   expect(seen).toEqual(["", "a", "a"]);
 });
 
 test("writes a burst in batches and never disconnects a client that reads steadily", async () => {
   const bench = rig();
   send(bench, 50 * 1024);
-  await nextTurn();
+  await queuedWork();
   for (let pieces = 0; pieces < 300; pieces++) {
     bench.nowMs += 9_000;
     send(bench, 256);
     bench.response.take();
-    await nextTurn();
+    await queuedWork();
   }
   expect([bench.stream.isOpen, bench.closed]).toEqual([true, []]);
-  while (bench.response.take()) await nextTurn();
+  while (bench.response.take()) await queuedWork();
   expect(Math.max(...bench.response.written)).toBe(256 * 1024);
   expect(bench.response.written.reduce((sum, length) => sum + length, 0)).toBe((50 * 1024 + 300 * 256) * 1024);
 });
@@ -127,7 +128,7 @@ test("writes a burst in batches and never disconnects a client that reads steadi
 test("disconnects a stalled client only once its backlog exceeds the limit", async () => {
   const bench = rig();
   send(bench, 1);
-  await nextTurn();
+  await queuedWork();
   bench.nowMs = 60_000;
   send(bench, 16 * 1024 - 1);
   expect(bench.stream.isOpen).toBe(true);
@@ -138,11 +139,11 @@ test("disconnects a stalled client only once its backlog exceeds the limit", asy
 test("does not treat an idle client without a backlog as stalled", async () => {
   const bench = rig();
   send(bench, 1);
-  await nextTurn();
+  await queuedWork();
   bench.response.take();
   bench.nowMs = 60_000;
   send(bench, 17 * 1024);
-  await nextTurn();
+  await queuedWork();
   expect(bench.stream.send(kib)).toBe(true);
 });
 
@@ -157,7 +158,7 @@ test("disconnects any client whose backlog exceeds the hard limit", async () => 
 test("supports a separate limit on queued frames", async () => {
   const bench = rig({ maxWaitingFrames: 2 });
   send(bench, 2);
-  await nextTurn();
+  await queuedWork();
   bench.response.take();
   send(bench, 2);
   expect(bench.stream.isOpen).toBe(true);
