@@ -63,6 +63,7 @@ const needTheMachine = [
   "tests/bench/smoke.cluster.test.ts",
   "tests/chaos/chaos.cluster.test.ts",
   "tests/{cluster/busy-machine,docs/manual,released/upgrades,tutorial/adoption}.docker.test.ts",
+  "tests/{cluster/postgres-example.docker,examples/elasticsearch.jvm,examples/mpi.cluster}.test.ts", // Three masters each.
   "tests/cluster/{fairness.cluster,isolation.cgroup,neighbours.cgroup,revocable-job.cluster}.test.ts",
   "tests/network/{bandwidth.cgroup,docker-bandwidth.docker}.test.ts",
   "packages/containers/test/{limits.cgroup,process-survival.cgroup,docker-limits.docker,docker-engine-crash.docker}.test.ts",
