@@ -13,9 +13,8 @@ import { startMember } from "../src/start-member.ts";
 import { admin, withFakeZooKeeper } from "./test-cluster.ts";
 
 const rejects = (request: Promise<unknown>, code: string) => expect(request).rejects.toMatchObject({ code });
-const options = { timeout: 30_000 };
 
-test("the API checks passwords, roles and origins, throttles guessing, and audits changes", options, async () => {
+test("the API checks passwords, roles and origins, throttles guessing, and audits changes", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   const asAgent = a.client(b.credential);
@@ -42,7 +41,7 @@ test("the API checks passwords, roles and origins, throttles guessing, and audit
   await rejects(startMember({ dir: a.layout.dir, log: silentLog }), "directoryInUse");
 });
 
-test("a removed machine loses its identity and its agent, stops its daemons and keeps its files", options, async () => {
+test("a removed machine loses its identity and its agent, stops its daemons and keeps its files", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = cluster.machine("b");
   await b.join(await a.token("agent"));
@@ -70,7 +69,7 @@ test("a removed machine loses its identity and its agent, stops its daemons and 
   await rejects(b.join(await a.token("agent")), "machineRemoved");
 });
 
-test("a master does not report itself as missing if requests for its report fail", options, async () => {
+test("a master does not report itself as missing if requests for its report fail", async () => {
   const { a } = await withFakeZooKeeper();
   const failReport = (message: unknown): void => {
     const { request } = message as { request: IncomingMessage };
@@ -82,7 +81,7 @@ test("a master does not report itself as missing if requests for its report fail
   expect(await a.client().status()).toMatchObject({ machines: [{ report: { isReady: true } }], warnings: [] });
 });
 
-test("a machine that was removed while it was down stops when it returns", options, async () => {
+test("a machine that was removed while it was down stops when it returns", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "master", a);
   await a.client().removeMachine("b", { force: true, dryRun: true });
@@ -99,7 +98,7 @@ test("a machine that was removed while it was down stops when it returns", optio
   expect(b.running.size).toBe(0);
 });
 
-test("machines boot from their copies without ZooKeeper, and renew expired certificates", options, async () => {
+test("machines boot from their copies without ZooKeeper, and renew expired certificates", async () => {
   const { zookeeper, cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   await Promise.all([a.stop(), b.stop()]);
@@ -129,7 +128,7 @@ test("machines boot from their copies without ZooKeeper, and renew expired certi
   await a.token("agent");
 });
 
-test("an agent that knows no running master learns of a restored one, and ignores a false hint", options, async () => {
+test("an agent that knows no running master learns of a restored one, and ignores a false hint", async () => {
   const { cluster, zk, a } = await withFakeZooKeeper();
   const [b, c] = [await cluster.add("b", "agent", a), await cluster.add("c", "agent", a)];
   const transport = clusterTransport({ ca: b.read("ca"), allowsAgents: true, localAddress: c.options.ip });
@@ -156,7 +155,7 @@ test("an agent that knows no running master learns of a restored one, and ignore
   ]);
 });
 
-test("an agent stays with its running masters when a backup is restored on a spare machine", options, async () => {
+test("an agent stays with its running masters when a backup is restored on a spare machine", async () => {
   const { cluster, zk, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   const [lost, ...machines] = a.state.machines;
@@ -170,7 +169,7 @@ test("an agent stays with its running masters when a backup is restored on a spa
   expect(b.read("marathons")).toBe(`https://${a.options.ip}:${cluster.ports.marathon}`);
 });
 
-test("a master that the cluster has forgotten cannot become the leader, and keeps its tasks", options, async () => {
+test("a master that the cluster has forgotten cannot become the leader, and keeps its tasks", async () => {
   const { cluster, zk, a } = await withFakeZooKeeper();
   const backup = a.state;
   const b = await cluster.add("b", "master", a);
@@ -189,7 +188,7 @@ test("a master that the cluster has forgotten cannot become the leader, and keep
   expect(b.running).toContain("master");
 });
 
-test("a master that crashed after it had stored its own removal stops when it starts again", options, async () => {
+test("a master that crashed after it had stored its own removal stops when it starts again", async () => {
   const { zookeeper, cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "master", a);
   await b.stop();

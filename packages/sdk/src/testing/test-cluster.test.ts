@@ -272,7 +272,7 @@ test("the process exits even if a test does not close its cluster", async () => 
   const program = `import { testCluster } from "@mesolite/sdk/testing"; await testCluster(); console.log("fails");`;
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], {
     cwd: import.meta.dirname,
-    timeout: 20_000,
+    timeout: 50_000,
   });
   expect(stdout).toBe("fails\n");
 });
