@@ -8,13 +8,15 @@ interface Task {
   readonly wants: number;
   /** Without throttling, a link is divided in proportion to the number of connections. */
   readonly connections: number;
+  /** The rate that the senders keep up beyond a limit, because they ignore packet loss, as BBR does. */
+  readonly excess?: number;
 }
 
 /** Returns each task's inbound rate when only the given limits throttle the senders. */
 function arrivals(speed: number, tasks: readonly Task[], limits: readonly number[]): readonly number[] {
   return divide(
     speed,
-    tasks.map((one, i) => ({ share: one.connections, wants: Math.min(one.wants, limits[i] ?? Infinity) })),
+    tasks.map((one, i) => ({ share: one.connections, wants: Math.min(one.wants, (limits[i] ?? Infinity) + (one.excess ?? 0)) })),
   );
 }
 
@@ -27,7 +29,8 @@ function after(polls: number, speed: number, tasks: readonly Task[], start: Read
     const arrived = arrivals(speed, tasks, limits);
     const receivers = tasks.map(({ share, wants }, i) => {
       const one = arrived[i] ?? 0;
-      const dropped = Math.min(wants, speed) > one && one >= (limits[i] ?? 0) ? one * 0.02 : 0;
+      const limit = limits[i] ?? 0;
+      const dropped = Math.min(wants, speed) > one && one >= limit ? Math.max(one * 0.02, one - limit) : 0;
       return { id: String(i), share, arrived: one, dropped };
     });
     demands = updateDemands(demands, { speed, arrived: arrived.reduce((a, b) => a + b, 0), receivers });
@@ -74,6 +77,18 @@ test("a task that becomes active next to a greedy one gets its share within two 
   const before = after(20, 100, [greedy, { share: 80, wants: 0, connections: 1 }]);
   expect(before.arrived).toEqual([100, 0]);
   expect(after(2, 100, [greedy, { share: 80, wants: Infinity, connections: 1 }], before.demands).arrived).toEqual([19, 81]);
+});
+
+test.each([5, 15, 30])("a task regains its share from a greedy one whose senders exceed the limit by %d", (excess) => {
+  const beside = (wants: number) => [
+    { ...greedy, excess },
+    { share: 80, wants, connections: 1 },
+  ];
+  for (const wants of [2, 10, 30]) {
+    const before = after(30, 100, beside(wants));
+    expect(before.arrived[0]).toBeGreaterThan(80 - wants);
+    expect(after(20, 100, beside(Infinity), before.demands).arrived).toEqual([19 + excess, 81 - excess]);
+  }
 });
 
 test("stops throttling a task once the other tasks have exited", () => {
