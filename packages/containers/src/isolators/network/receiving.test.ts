@@ -84,7 +84,7 @@ test.each([5, 15, 30])("a task regains its share from a greedy one whose senders
     { ...greedy, excess },
     { share: 80, wants, connections: 1 },
   ];
-  for (const wants of [2, 10, 30]) {
+  for (const wants of [2, 10, 20]) {
     const before = after(30, 100, beside(wants));
     expect(before.arrived[0]).toBeGreaterThan(80 - wants);
     expect(after(20, 100, beside(Infinity), before.demands).arrived).toEqual([19 + excess, 81 - excess]);

@@ -82,7 +82,8 @@ export function updateDemands(before: ReadonlyMap<string, Demand>, sample: Ingre
   const { speed, receivers } = sample;
   const isThrottled = [...before.values()].some((one) => one.throttledTo !== undefined);
   if (!isThrottled && sample.arrived < speed * busyFraction) return new Map();
-  const wants = receivers.map((one) => wantOf(one, before.get(one.id)));
+  const link = { free: speed * usableFraction - sample.arrived, dropped: receivers.reduce((sum, one) => sum + one.dropped, 0) };
+  const wants = receivers.map((one) => wantOf(one, before.get(one.id), link));
   const own = sample.arrived - receivers.reduce((sum, one) => sum + one.arrived, 0);
   const capacity = Math.max(speed * usableFraction - Math.max(0, own), speed * minContainerFraction);
   const parts = divide(
@@ -118,11 +119,15 @@ function isIdle({ share, arrived }: Receiver): boolean {
   return arrived <= share * idleFraction;
 }
 
-function wantOf(one: Receiver, before: Demand | undefined): number {
+function wantOf(one: Receiver, before: Demand | undefined, link: { readonly free: number; readonly dropped: number }): number {
   const { share, arrived, dropped } = one;
   const capacity = isIdle(one) ? share * idleFraction : arrived * growth + share * slackFraction;
   if (dropped > arrived * certainlyDropped) return Infinity;
   if (before === undefined || arrived >= before.gets * saturatedFraction) return isIdle(one) ? capacity : Infinity;
+  // On a full link, a low rate does not prove a low demand, so the container keeps its allocation. Dropped packets also fill the
+  // link, and some senders, such as those with BBR, do not slow down for them. The allocation then grows until there is room.
+  const isCrowdedOut = !isIdle(one) && arrived >= (arrived + link.free) * saturatedFraction;
+  if (isCrowdedOut) return Math.max(capacity, Math.min(before.gets * growth, before.gets + link.dropped));
   return Math.max(capacity, before.gets * (before.satisfiedPolls < gracePolls ? 1 : decayFactor));
 }
 
