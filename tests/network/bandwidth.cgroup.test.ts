@@ -41,16 +41,20 @@ async function statisticsOf(name: string): Promise<Readonly<Record<string, numbe
   return found.statistics;
 }
 
-// Without the isolator, the greedy task gets more than ten times the bandwidth of the modest one.
+/** Without the isolator, the greedy task gets more than ten times the bandwidth of the modest one. */
+async function waitForShares(): Promise<void> {
+  const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
+  await eventually(
+    () => `both tasks have traffic, and the modest one has more; Mbit/s: ${measured().join(", ")}`,
+    () => measured()[0] > 0 && measured()[1] > measured()[0] * 2,
+  );
+}
+
 test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest neighbour its share", async (direction) => {
   await link.agent(...bandwidthFlags).waitForOutput("egistered ");
   const greedy = link.run("greedy", 1, direction, 16);
   link.run("modest", 4, direction, 1);
-  const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
-  await eventually(
-    () => `the modest task has more bandwidth; Mbit/s: ${measured().join(", ")}`,
-    () => measured()[1] > measured()[0] * 2,
-  );
+  await waitForShares();
   if (direction === "sending") {
     const promised = [await statisticsOf("greedy"), await statisticsOf("modest")].map((one) => one["net_tx_rate_limit"]);
     expect(promised).toEqual([2_450_000, 9_800_000]);
@@ -78,11 +82,7 @@ test.each(["sending", "receiving"] as const)(
     const sharing = link.start(process.execPath, program, hierarchy, root, link.directory, "greedy=1", "modest=4");
     await sharing.waitForOutput("shares the link");
     const tasks = [link.runIn(groups[0] ?? "", "greedy", direction, 16), link.runIn(groups[1] ?? "", "modest", direction, 1)];
-    const measured = () => [link.speedOf("greedy", 3), link.speedOf("modest", 3)] as const;
-    await eventually(
-      () => `the modest task has more bandwidth; Mbit/s: ${measured().join(", ")}`,
-      () => measured()[1] > measured()[0] * 2,
-    );
+    await waitForShares();
     for (const task of tasks) await task.stop("SIGKILL");
     await sharing.stop();
     expect(queue()).toEqual(["noqueue"]);
