@@ -104,9 +104,10 @@ test("shares the per-turn budget with all other streams", async () => {
     return ++slices < 3 ? "more" : "done";
   };
   streamBudget.add(spend);
+  streamBudget.add(spend);
   stream.send("a");
   for (let turns = 0; turns < 3; turns++) await queuedWork();
-  expect(seen).toEqual(["", "a", "a"]);
+  expect(seen).toEqual(["", "", "a", "a"]);
 });
 
 test("writes a burst in batches and never disconnects a client that reads steadily", async () => {
