@@ -100,8 +100,11 @@ test.for(["file", "device"])("the volumes move to XFS on a %s", { tags: ["slow"]
       ? [`mv ${volumes}.xfs ${volumes}.away`, `mv ${volumes}.away ${volumes}.xfs; mesolite volume-disk`]
       : [`printf none > ${device}`, `printf XFSB > ${device}`];
   await cutPower(hide);
+  // A task may have failed with the same words, but only if Marathon launched it before the agent's first report.
   for (const command of ["explain /command", "explain /docker", "doctor"])
-    await succeeds(`mesolite ${command} | tr -s ' \\n' ' ' | grep 'volume disk is not mounted'`);
+    await succeeds(
+      `mesolite ${command} | tr -s ' \\n' ' ' | grep -E '(cannot use|without disks): The volume disk is not mounted'`,
+    );
   await m1.run(show);
   await expectAllWrites("xfs");
 

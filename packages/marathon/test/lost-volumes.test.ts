@@ -62,6 +62,23 @@ it("waits for a directory that has vanished, and resumes when it is back", () =>
   expect([c.running().length, listed(c)]).toMatchObject([1, [{ state: "in-use" }]]);
 });
 
+it.each([
+  ["an instance's", { containerPath: "data", persistent: {} }],
+  ["a named", { containerPath: "data", named: { name: "/media" } }],
+])("does not call %s volume lost while its disk is not mounted", (_, volume) => {
+  const c = runningDatabase({}, { container: { type: "MESOS", volumes: [volume] } });
+  measure(c, () => ({ isMissing: true, diskProblem: "The disk is not mounted. Mount it" }));
+  c.update(c.running()[0]!.info.task_id.value, "TASK_FAILED");
+  c.advance(60_000);
+  expect(causeOf(c, "waitsForData").text).toMatch(
+    /is on a disk that agent \S+ cannot use: The disk is not mounted. Mount it. If the disk is permanently lost, restore/,
+  );
+  expect(c.running()).toEqual([]);
+  measure(c);
+  c.advance(6_000);
+  expect([c.running().length, causeOf(c, "waitsForData")]).toEqual([1, undefined]);
+});
+
 it.each(["a deletion", "the timeout"])("replaces only the vanished volume after %s", (consent) => {
   const c = runningDatabase({ data: 100, logs: 100 }, consent === "the timeout" ? { residency } : {});
   const [data, logs] = listed(c);
