@@ -163,7 +163,7 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await rowOf(page, "/db").getByRole("link").click();
   await page.getByText("The data of 1 instance no longer exists on agent").waitFor();
   await page.getByRole("link", { name: "Show the missing volume" }).click();
-  await rowOf(page, "The agent does not have this volume")
+  await rowOf(page, "The agent cannot find this volume")
     .getByRole("button", { name: `Delete volume ${shortId(lost)}` })
     .click();
   await dialog.getByText("starts with an empty one instead").waitFor();

@@ -218,6 +218,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     sampler,
     volumeMeter,
     volumeContents: () => volumeContents(volumeGuard, locateVolumes(core.state)),
+    diskProblemOf: (path) => disks.problemOf(path),
     uploads,
     transfers,
     pruneImages,

@@ -43,6 +43,7 @@ export const dataCauses = [
       target: volumeTarget.optional(),
       volumeId: string("The lost volume whose deletion lets the instance start without it.").optional(),
       isAgentGone: boolean("For `missing`: the agent is no longer part of the cluster.").optional(),
+      diskProblem: string("For `missing`: why the agent cannot use the disk, which may still have the data.").optional(),
       why: enumOf(["unreachable", "notOffered", "doesNotFit", "missing"], "Why the volume cannot be used."),
       leftMs: number(
         "The time until a replacement instance starts without the data. Absent if the instance is never replaced.",

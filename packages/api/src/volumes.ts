@@ -46,7 +46,7 @@ export const volumeSchema = object(
     machine: string("The name of the agent's machine, in a cluster from `mesolite init`.").optional(),
     state: enumOf(
       ["in-use", "suspended", "retained", "deleting", "missing"],
-      "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",
+      "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent cannot find the volume.",
     ),
     retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
     divergence: enumOf(

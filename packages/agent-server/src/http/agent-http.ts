@@ -94,6 +94,7 @@ export interface AgentHttpParts {
   readonly adopted: AdoptedExecutors;
   readonly sampler: UsageSampler;
   readonly volumeContents: () => Promise<ReadonlyMap<string, string>>;
+  readonly diskProblemOf: (volumePath: string) => string | undefined;
   readonly uploads: Launching["uploads"];
   readonly volumeMeter: VolumeMeter;
   readonly transfers: Transfers;
@@ -278,7 +279,7 @@ async function perform(
     case "volumes": {
       const files = parts.uploads.statuses(result.paths, result.isFresh);
       const sizes = await parts.volumeMeter.measure(result.paths, result.isFresh);
-      return toResponse(result.finish(sizes, await parts.volumeContents(), await files));
+      return toResponse(result.finish(sizes, await parts.volumeContents(), await files, parts.diskProblemOf));
     }
     case "pruneImages":
       return parts.pruneImages(result.excludedImages).then(

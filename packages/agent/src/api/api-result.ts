@@ -33,6 +33,7 @@ export interface VolumesResult {
     sizes: ReadonlyMap<string, number | "missing">,
     contents: ReadonlyMap<string, string>,
     files?: ReadonlyMap<string, object | undefined>,
+    diskProblemOf?: (path: string) => string | undefined,
   ) => HttpReply;
 }
 

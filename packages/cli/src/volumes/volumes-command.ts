@@ -31,7 +31,7 @@ States:
   suspended   its app was scaled down; it is reused when the app scales up
   retained    nothing uses it; unless it is an old copy, it is reused when a definition needs it again
   deleting    it is destroyed as soon as its agent offers it
-  missing     its data or its machine is gone; restore it, or delete it to start empty`,
+  missing     its data, its disk or its machine was not found; "mesolite explain APP" shows what to do`,
     );
   addListingOptions(addAddresses(volumes.command("list [app]", { isDefault: true })))
     .description("list all volumes, host paths and external volumes, or those of one app, pod or group")

@@ -184,6 +184,7 @@ function reportOf({
   disk,
   usedMiB,
   isMissing,
+  diskProblem,
   content,
   files,
   isDiverged,
@@ -191,6 +192,7 @@ function reportOf({
   if (typeof id !== "string" || !id.includes("#") || !isAmount(sizeMiB) || !isAmount(freeMiB)) return [];
   const optional = {
     disk: typeof disk === "string" ? disk : undefined,
+    diskProblem: typeof diskProblem === "string" ? oneLine(diskProblem, 1000) : undefined,
     usedMiB: isAmount(usedMiB) ? usedMiB : undefined,
     content: (["partial", "unused", "mounted", "outdated"] as const).find((known) => known === content),
     isDiverged: typeof isDiverged === "boolean" ? isDiverged : undefined,

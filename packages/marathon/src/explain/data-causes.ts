@@ -49,7 +49,7 @@ export function namedDataCauses(state: MarathonState, app: App): WaitsForData[] 
     const { counted, scheduled, unreachable } = instances.tallyOf(app.id);
     const cause = { kind: "waitsForData", instances: counted, agentId, host, taskId: "", volume: name, target: name } as const;
     if (isVolumeLost(volumes, agentId, uuid))
-      return [{ ...cause, why: "missing", volumeId: uuid, isAgentGone: volumes.reports.ofAgent(agentId) === "gone" }];
+      return [{ ...cause, ...whyMissing(state, agentId, record.volumes), volumeId: uuid }];
     return scheduled + unreachable > 0 && !agents.byId.has(agentId) ? [{ ...cause, why: "unreachable" }] : [];
   });
 }
@@ -135,7 +135,16 @@ function refillOf(state: MarathonState, volumes: readonly { readonly uuid: strin
     .find((one) => one?.kind === "restore" || one?.kind === "import");
 }
 
-type WaitReason = Pick<WaitsForData, "why" | "leftMs" | "mismatches" | "volumeId" | "isAgentGone">;
+type WaitReason = Pick<WaitsForData, "why" | "leftMs" | "mismatches" | "volumeId" | "isAgentGone" | "diskProblem">;
+
+function whyMissing(
+  { volumes: { reports } }: MarathonState,
+  agentId: string,
+  lost: readonly { readonly uuid: string }[],
+): WaitReason {
+  const diskProblem = lost.map(({ uuid }) => reports.get(uuid)?.diskProblem).find(Boolean);
+  return { why: "missing", isAgentGone: reports.ofAgent(agentId) === "gone", diskProblem };
+}
 
 function lossOf(state: MarathonState, app: App, instance: Instance, nowMs: number): WaitReason | undefined {
   const agentId = instance.agent?.agentId ?? "";
@@ -144,10 +153,9 @@ function lossOf(state: MarathonState, app: App, instance: Instance, nowMs: numbe
   if (lost.length === 0) return undefined;
   const atMs = Math.min(startsEmptyAtMs(state, app, instance), escalatesAtMs(state, instance));
   return {
-    why: "missing",
+    ...whyMissing(state, agentId, lost),
     // Wiping the instance is one command for all its volumes, but it would also destroy those that still exist.
     volumeId: lost.length > 1 && lost.length === all.length ? undefined : lost[0]?.uuid,
-    isAgentGone: state.volumes.reports.ofAgent(agentId) === "gone",
     leftMs: atMs === Infinity ? undefined : Math.max(0, atMs - nowMs),
   };
 }

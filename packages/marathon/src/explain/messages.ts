@@ -244,7 +244,8 @@ const agentStates = {
 function dataText(cause: CauseOf<"waitsForData">): string {
   const { host, why, leftMs, mismatches = [], agentStatus } = cause;
   const replacement = leftMs === undefined ? "" : `. A replacement without the data starts in ${spanText(leftMs)}`;
-  if (why === "missing") return `${volumeProblemText(cause)}. Unless the data returns, ${lostDataRemedy(cause)}${replacement}`;
+  const condition = cause.diskProblem === undefined ? "Unless the data returns" : "If the disk is permanently lost";
+  if (why === "missing") return `${volumeProblemText(cause)}. ${condition}, ${lostDataRemedy(cause)}${replacement}`;
   const state =
     agentStatus && agentStatus.kind !== "registered"
       ? agentStates[agentStatus.kind]

@@ -3,10 +3,11 @@ import type { Cause, WithoutText } from "@mesolite/api";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
 
-/** States that data is lost or that a volume is nearly full, without the remedy. */
+/** States that data is missing or that a volume is nearly full, without the commands that give it up or enlarge it. */
 export function volumeProblemText(cause: CauseOf<"waitsForData" | "volumeNearlyFull">): string {
   if (cause.kind === "waitsForData") {
-    const { isAgentGone, host } = cause;
+    const { isAgentGone, host, diskProblem } = cause;
+    if (diskProblem !== undefined) return `${dataName(cause)} is on a disk that agent ${host} cannot use: ${diskProblem}`;
     return `${dataName(cause)} ${isAgentGone ? `was on agent ${host}, which is no longer in the cluster` : `no longer exists on agent ${host}`}`;
   }
   const { volume, host, usedMiB, sizeMiB = 0 } = cause;

@@ -21,6 +21,8 @@ export interface VolumeReport {
   readonly files?: UploadStatus | undefined;
   /** The volume's directory does not exist. */
   readonly isMissing?: boolean | undefined;
+  /** Why the disk of a missing volume cannot be used, with the remedy. The data is then probably intact. */
+  readonly diskProblem?: string | undefined;
 }
 
 /** An agent's comparison of a new upload with a volume. `unsupported`: the agent runs 0.4.0. */

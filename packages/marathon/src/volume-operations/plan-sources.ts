@@ -59,7 +59,7 @@ export function volumeText({ set, part }: Pick<Member, "set" | "part">): string 
 export function unreadableBecause(state: MarathonState, { set, part }: Pick<Member, "set" | "part">): string | undefined {
   if (!set.current) return "it has not been created yet";
   const [{ agentId }, host] = [set.current.agent, machineOf(set.current.agent)];
-  if (isVolumeLost(state.volumes, agentId, part.uuid ?? "")) return `its data on ${host} is lost`;
+  if (isVolumeLost(state.volumes, agentId, part.uuid ?? "")) return `its data on ${host} is missing`;
   return isAgentDown(state, agentId) ? `${host} is not reachable` : undefined;
 }
 

@@ -17,7 +17,7 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
     .map((volume) => ({ volume, path: volumePath(state.config.workDir, volume) }))
     .filter(({ path }) => !steps.some((step) => step.path === path)); // The directory has not been created yet.
   const [total, used] = [unreservedDisks(totalOf(state)), unreservedDisks(allocated(state))];
-  const finish: VolumesResult["finish"] = (sizes, contents, files) => {
+  const finish: VolumesResult["finish"] = (sizes, contents, files, diskProblemOf) => {
     const reports = volumes.map(({ volume, path }) => {
       const [disk, size] = [rootOf(volume), sizes.get(path)];
       const content = contents.get(path);
@@ -29,6 +29,7 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
         disk,
         usedMiB: typeof size === "number" ? roundedMiB(size) : undefined,
         isMissing: size === "missing" || undefined,
+        diskProblem: size === "missing" ? diskProblemOf?.(path) : undefined,
         content: hasVerdict ? "outdated" : content,
         isDiverged: hasVerdict ? content === "diverged" : undefined,
         files: files?.get(path),

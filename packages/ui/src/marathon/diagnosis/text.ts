@@ -24,6 +24,7 @@ function withoutCommands(cause: Cause): string {
     return `The canaries are running. The other instances are replaced when ${cause.promotesItself ? "the pause ends or " : ""}you promote the update.`;
   if (cause.kind !== "waitsForData" || cause.why !== "missing") return cause.text;
   const data = cause.volume === undefined ? `The data of ${plural(cause.instances, "instance")}` : `The volume ${cause.volume}`;
+  if (cause.diskProblem !== undefined) return `${data} is on a disk that agent ${cause.host} cannot use: ${cause.diskProblem}`;
   const loss = cause.isAgentGone
     ? `was on agent ${cause.host}, which is no longer in the cluster`
     : `no longer exists on agent ${cause.host}`;

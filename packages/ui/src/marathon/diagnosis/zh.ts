@@ -118,6 +118,7 @@ const agentStates: Readonly<Record<Exclude<AgentStatus["kind"], "registered">, s
 
 function waitsForData({ instances, host, why, leftMs, agentStatus, ...rest }: CauseOf<"waitsForData">): string {
   const data = rest.volume === undefined ? `${instances} 个实例的数据` : `卷 ${rest.volume} 的数据`;
+  if (rest.diskProblem !== undefined) return `节点 ${host} 无法使用 ${data}所在的磁盘：${rest.diskProblem}`;
   const lost = rest.isAgentGone ? `${data}位于已离开集群的节点 ${host}` : `节点 ${host} 上已没有 ${data}`;
   if (why === "missing") return `${lost}。请从备份恢复；如需用空卷启动，请删除丢失的卷`;
   const own = {

@@ -32,7 +32,7 @@ export function DeleteVolume({ volume, close }: { volume: Volume; close: () => v
         <VolumeName volume={volume} />
       </p>
       <p>
-        {state === "missing" ? volumeMessages.recordIsRemoved : <b>{volumeMessages.dataIsDestroyed(containerPath, appId)}</b>}
+        {state === "missing" ? volumeMessages.missingIsDeleted : <b>{volumeMessages.dataIsDestroyed(containerPath, appId)}</b>}
       </p>
       {volume.divergence && (
         <p>

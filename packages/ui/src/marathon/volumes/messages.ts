@@ -43,7 +43,8 @@ export const volumeMessages = catalogue({
     stateNotes: {
       suspended: "The app or pod that owns this volume was scaled down. It uses the data again when it is scaled up.",
       deleting: "The data is destroyed when the agent next offers the volume.",
-      missing: "The agent does not have this volume. Restore it from a backup, or delete it to start with an empty one.",
+      missing:
+        "The agent cannot find this volume. If the data is lost, restore a backup, or delete the volume to start with an empty one.",
     },
     retentionReasons: {
       appRemoved: "The owner of this volume has completed, or a rollback or a group update removed it.",
@@ -64,8 +65,8 @@ export const volumeMessages = catalogue({
     dataIsDestroyed: (path: string, owner: string) =>
       `All data that ${owner} stored in "${path}" on this volume is destroyed. This cannot be undone.`,
     instanceIsRemoved: "The suspended instance is removed too. Any other volumes of that instance are retained.",
-    recordIsRemoved:
-      "The agent does not have this volume, so Marathon only removes its record of the volume. An instance that is waiting for the volume starts with an empty one instead, and keeps its other volumes.",
+    missingIsDeleted:
+      "The agent cannot find this volume. If its disk is only unmounted, the data is destroyed after the disk returns. An instance that is waiting for the volume starts with an empty one instead, and keeps its other volumes.",
     // Plans
     planned: {
       delete: (n: number) => `${plural(n, "volume")} ${byCount(n, "is deleted with its", "are deleted with their")} data`,
@@ -119,7 +120,7 @@ export const volumeMessages = catalogue({
     stateNotes: {
       suspended: "所有者已缩容，扩容时会重新使用这些数据。",
       deleting: "代理节点下次提供此卷时，数据即被销毁。",
-      missing: "代理节点上没有此卷。请从备份恢复，或删除它以使用空卷启动。",
+      missing: "代理节点找不到此卷。如果数据已丢失，请从备份恢复，或删除它以使用空卷启动。",
     },
     retentionReasons: {
       appRemoved: "它的所有者已运行完成，或已被回滚或分组更新移除。",
@@ -138,7 +139,8 @@ export const volumeMessages = catalogue({
     cannotDelete: "无法删除此卷",
     dataIsDestroyed: (path, owner) => `${owner} 保存在此卷“${path}”中的所有数据都会被销毁。此操作无法撤销。`,
     instanceIsRemoved: "已暂停的实例也会被移除。该实例的其他卷会被保留。",
-    recordIsRemoved: "代理节点上没有此卷，因此 Marathon 会移除它的记录。等待此卷的实例会改用一个空卷启动，并继续使用它的其他卷。",
+    missingIsDeleted:
+      "代理节点找不到此卷。如果它的磁盘只是未挂载，磁盘恢复后数据将被销毁。等待此卷的实例会改用一个空卷启动，并继续使用它的其他卷。",
     planned: {
       delete: (n) => `删除 ${n} 个卷及其数据`,
       retain: (n) => `保留 ${n} 个卷及其数据`,
