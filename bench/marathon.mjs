@@ -297,10 +297,9 @@ const event = JSON.stringify({ eventType: "status_update_event", taskId: "t".rep
 async function fanOut(start) {
   const { attach, publish } = start();
   return withServer(attach, async (address) => {
-    const { child, stop } = startChild("event-readers.mjs", [address, String(subscribers)]);
+    const { child, stop } = startChild("event-readers.mjs", [address, String(subscribers), String(events)]);
     const received = (what) => new Promise((resolve) => child.on("message", (message) => message === what && resolve()));
     await received("connected");
-    child.send(events);
     const done = received("done");
     const startMs = performance.now();
     for (let i = 0; i < events; i++) {
