@@ -1,8 +1,8 @@
 // @module-tag slow
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
-import { type Program, runProgram, start } from "../support/program.ts";
+import { runProgram, start } from "../support/program.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 
 interface AppAnswer {
@@ -10,24 +10,21 @@ interface AppAnswer {
 }
 
 interface Slaves {
-  readonly slaves: readonly { readonly id: string; readonly port: number }[];
+  readonly slaves: readonly { readonly id: string; readonly hostname: string }[];
 }
 
 describe("mesolite drain", () => {
-  const scratch = scratchDir("drain");
-  const dir = `${scratch.path}/var`;
-  let running: Program | undefined;
-
-  afterAll(async () => {
-    await running?.stop();
-    await runProgram("mesolite", ["down", "--dir", dir]);
-    scratch.remove();
-  });
-
   test("drain moves an agent's tasks to the other agent, and undrain lets it run tasks again", async () => {
     const [masterPort, agentPort, , marathonPort] = await freePorts(4);
     const ports = ["--master-port", `${masterPort}`, "--agent-port", `${agentPort}`, "--marathon-port", `${marathonPort}`];
-    running = start("mesolite", ["up", "--dir", dir, ...ports, "--agents", "2", "--resources", "cpus:2;mem:512"]);
+    const scratch = scratchDir("drain");
+    const dir = `${scratch.path}/var`;
+    const running = start("mesolite", ["up", "--dir", dir, ...ports, "--agents", "2", "--resources", "cpus:2;mem:512"]);
+    onTestFinished(async () => {
+      await running.stop();
+      await runProgram("mesolite", ["down", "--dir", dir]);
+      scratch.remove();
+    });
     await running.waitForOutput("Ctrl-C ends it");
     const [master, marathon] = [`http://127.0.0.1:${masterPort}`, `http://127.0.0.1:${marathonPort}`];
     const definition = {
@@ -86,7 +83,19 @@ describe("mesolite drain", () => {
       .poll(() => json(`${master}/slaves?slave_id=${drained}`), { timeout: 30_000 })
       .toMatchObject({ slaves: [{ drain_info: { state: "DRAINED" } }] });
     expect((await ask("drain", drained ?? "", "--force", "--gone")).output).toContain("is drained and marked as gone");
+    // `up` restarts the agent, which registers with a new ID. It can take /web, but not an app that needs the other host.
+    await eventually("the agent registers again", async () =>
+      (await json<Slaves>(`${master}/slaves`)).slaves.some(({ id }) => id !== drained && id !== others[0]),
+    );
+    await json(`${marathon}/v2/apps//big?force=true`, { method: "DELETE" });
+    const constraints = [["hostname", "CLUSTER", slaves.find(({ id }) => id === others[0])?.hostname]];
+    await json(`${marathon}/v2/apps`, { method: "POST", body: { ...definition, id: "/pinned", instances: 1, constraints } });
+    await eventually("the pinned task runs", async () => {
+      const { tasks } = (await json<AppAnswer>(`${marathon}/v2/apps//pinned`)).app;
+      return tasks.some(({ state }) => state === "TASK_RUNNING");
+    });
     const last = await ask("drain", others[0] ?? "");
-    expect([last.status, last.output]).toEqual([0, expect.stringContaining("no other agent could run it")]);
+    expect(last.output).toMatch(/pinned .*no other agent could run it[^]*web .*: moves[^]*is drained/);
+    expect(last.status).toBe(0);
   });
 });
