@@ -19,14 +19,17 @@ function count(counts, file, test) {
   if (test.tags.includes("slow") !== (process.env.MESOLITE_TEST_SUITE === "slow")) return; // The other suite runs and counts it.
   const result = test.result();
   const name = `${file} > ${test.fullName}`;
-  if (result.state === "passed" && (test.diagnostic()?.retryCount ?? 0) > 0)
+  if (result.state === "passed" && (test.diagnostic()?.retryCount ?? 0) > 0) {
+    // Vitest prints no errors of a test that has passed.
+    for (const error of result.errors ?? []) console.log(`Failed attempt of ${name}:\n${error.stack ?? error.message}`);
     counts.retried.push(failure(name, result.errors ?? []));
+  }
   if (result.state === "passed") counts.passed += 1;
   else if (result.state === "failed") counts.failures.push(failure(name, result.errors));
   else counts.skips.push({ name, reason: result.note ?? "no reason given" });
 }
 
-/** The summary shows only the first line of the first error. Vitest has already printed the rest. */
+/** The summary shows only the first line of the first error. The rest has already been printed. */
 function failure(name, errors) {
   const [firstLine] = String(errors[0]?.message ?? errors[0] ?? "no error was given").split("\n");
   return { name, reason: firstLine.slice(0, 300) };
