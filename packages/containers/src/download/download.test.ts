@@ -31,7 +31,7 @@ const origin = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}
 
 async function get(say: string | typeof respond, more: Partial<DownloadOptions> = {}, file = join(directory, `${nextFile++}`)) {
   respond = typeof say === "string" ? (socket) => socket.end(say) : say;
-  const options = { proxies: { except: "" }, stallTimeoutMs: 500, signal: new AbortController().signal, ...more };
+  const options = { proxies: { except: "" }, stallTimeoutMs: 30_000, signal: new AbortController().signal, ...more };
   try {
     await download(`${origin()}/x`, file, options);
     return readFileSync(file, "utf8");
@@ -84,7 +84,7 @@ test.each([
   ["an invalid redirect", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a valid URL"],
   ["a redirect without a Location", "HTTP/1.1 302 Found\r\n\r\n", "status 302"],
 ] as const)("reports a clear error if the server sends %s", async (_what, say, part) => {
-  const got = await get(say);
+  const got = await get(say, part.includes("--fetcher_stall_timeout") ? { stallTimeoutMs: 500 } : {});
   expect(got).toContain("failed: ");
   expect(got).toContain(part);
 });

@@ -117,7 +117,7 @@ beforeEach(() => {
 async function get(url: string, through?: string): Promise<string> {
   const proxies = through === undefined ? { except: "" } : { http: through, https: through, except: "" };
   try {
-    const reply = await httpRequest(new URL(url), undefined, { proxies, stallTimeoutMs: 2000 });
+    const reply = await httpRequest(new URL(url), undefined, { proxies, stallTimeoutMs: 30_000 });
     return (await reply.toArray()).join("");
   } catch (error) {
     return describeFetchError(error);

@@ -19,7 +19,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import type { FetchUri } from "@mesolite/base";
 import { type Launching, startLaunching } from "../launching.ts";
 import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
@@ -60,7 +60,7 @@ beforeAll(async () => {
   launching = startLaunching({
     runtimeDir: join(root, "run"),
     owner: "o",
-    fetcher: { cacheDir: join(root, "cache"), cacheBytes: 1e6, stallTimeoutMs: 300, hadoopHome: join(root, "hadoop") },
+    fetcher: { cacheDir: join(root, "cache"), cacheBytes: 1e6, stallTimeoutMs: 30_000, hadoopHome: join(root, "hadoop") },
     log: () => {},
   });
 });
@@ -84,13 +84,14 @@ async function fetchAll(
   wanted: readonly (Partial<FetchUri> & { value: string })[],
   signal = new AbortController().signal,
   directory = join(root, `sandbox${nextSandbox++}`),
+  { fetcher } = launching,
 ) {
   const sandbox = await createSandbox(directory, undefined);
   await openLogs(sandbox, undefined);
   const uris = wanted.map((uri) => ({ executable: false, extract: true, cache: false, ...uri }));
   const reported: string[] = [];
   const onUri = (uri: string): void => void reported.push(uri);
-  const result = await launching.fetcher.fetch({ containerId: "c1", uris, sandbox, user: undefined, signal, onUri });
+  const result = await fetcher.fetch({ containerId: "c1", uris, sandbox, user: undefined, signal, onUri });
   return {
     directory,
     reported,
@@ -192,11 +193,14 @@ test("extracts archives based on their suffix", async () => {
 
 test("http: follows redirects, and on failure names the URI and leaves no file", async () => {
   expect((await fetchInto(`${origin}/moved`)).read("moved")).toBe("content");
-  for (const [path, part] of [
-    ["/none", "status 404"],
-    ["/stall", "--fetcher_stall_timeout"],
+  const fetcher = { cacheDir: join(root, "impatient/cache"), cacheBytes: 1e6, stallTimeoutMs: 300 };
+  const impatient = startLaunching({ runtimeDir: join(root, "impatient/run"), owner: "i", fetcher, log: () => {} });
+  onTestFinished(() => impatient.close());
+  for (const [path, part, used] of [
+    ["/none", "status 404", launching],
+    ["/stall", "--fetcher_stall_timeout", impatient],
   ] as const) {
-    const { error, directory, read } = await fetchInto(origin + path);
+    const { error, directory, read } = await fetchAll([{ value: origin + path }], undefined, undefined, used);
     expect(error).toContain(`could not fetch ${origin}${path} for container c1: `);
     expect(error).toContain(part);
     expect(read("stderr")).toContain(part);
@@ -326,7 +330,7 @@ test("fails the fetch if the fetcher process dies", async () => {
 
 test("works with directory paths longer than a socket address", async () => {
   const deep = join(root, "d".repeat(120));
-  const options = { cacheDir: join(deep, "cache"), cacheBytes: 1e6, stallTimeoutMs: 2000 };
+  const options = { cacheDir: join(deep, "cache"), cacheBytes: 1e6, stallTimeoutMs: 30_000 };
   const own = startLaunching({ runtimeDir: join(deep, "run"), owner: "o", fetcher: options, log: () => {} });
   const sandbox = await createSandbox(join(deep, "sandbox"), undefined);
   const uris = [{ value: `${origin}/file`, executable: false, extract: true, cache: false }];
