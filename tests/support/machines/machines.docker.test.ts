@@ -53,7 +53,10 @@ test("a power cut kills a frozen container, removes the cgroups and loses unsync
 });
 
 test("the memory limit of a machine applies to its commands", step, async () => {
-  a.limitMemory(300);
+  for (const mib of [1_000, 300]) {
+    a.limitMemory(mib);
+    expect(await a.run("cat /proc/meminfo")).toMatch(new RegExp(`^MemTotal: +${mib * 1024} kB`));
+  }
   const allocate = (mib: number): string => `dd if=/dev/zero of=/dev/null bs=${mib}M count=1 status=none`;
   expect(await a.run(`${allocate(50)}; ${allocate(400)} || echo status $?`)).toContain("status 137");
 });

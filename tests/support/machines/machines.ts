@@ -109,7 +109,9 @@ export class Machine {
   limitMemory(mib: number): void {
     const [program, ...args] = this.prefix;
     this.#running?.cgroups.limitMemory(mib);
-    const lines = `sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\1${mib * 1024}/' /proc/meminfo > /run/meminfo; mount --bind /run/meminfo /proc/meminfo`;
+    // After an earlier call, /proc/meminfo is that call's file, which must not be truncated.
+    const lines = `file=$(mktemp /run/meminfo.XXXXXX); chmod 644 $file
+sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\1${mib * 1024}/' /proc/meminfo > $file; mount --bind $file /proc/meminfo`;
     execFileSync(program, [...args, "/bin/sh", "-ec", lines]);
   }
 
