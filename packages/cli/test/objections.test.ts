@@ -263,6 +263,49 @@ describe("other files", () => {
     c.http("POST", "/v2/apps", { id: "/shop/orders", cmd: "x" });
     expect(await run(services("web"), { force: true, removeOrphans: true })).toContain("/shop/orders, which is not from this");
   });
+
+  test("do not create a project inside another, whose releases it would block", async () => {
+    const { run } = await setUp();
+    await run(services("web"));
+    for (const id of ["/shop/staging", "/shop/previews/pr-7"])
+      expect(await run({ ...services("web"), "x-mesolite": { id } })).toMatch(/inside the project \/shop,.*--group.*--force/);
+    const staging = { ...services("web"), "x-mesolite": { id: "/shop/staging" } };
+    expect(await run(staging, { force: true })).toBe("applied");
+    expect(await run({ ...staging, ...services("web", "db") })).toBe("applied");
+    expect(await run(services("web", "db"))).toContain("would remove the project /shop/staging, which is inside it");
+  });
+
+  test("can create a project beside other projects and apps", async () => {
+    const { c, run } = await setUp();
+    c.http("POST", "/v2/apps", { id: "/shop/orders", cmd: "x" });
+    for (const id of ["/shop/live", "/shop/staging"])
+      expect(await run({ ...services("web"), "x-mesolite": { id } })).toBe("applied");
+  });
+});
+
+test("the plan of a checkout with a commit of its own names the colleague's release that it lacks", async () => {
+  const { c, root, run, write, options, printed } = await setUp();
+  const git = (directory: string, words: string) =>
+    execFileSync("git", `-C ${join(root, directory)} -c user.name=test -c user.email=test@example.com ${words}`.split(" "));
+  async function release(principal: string, directory: string, image: string) {
+    git(directory, `commit -q --allow-empty -m ${image}`);
+    c.principal = principal;
+    await run({ name: "shop", services: { web: { image } } }, { file: `${directory}/compose.yaml` });
+  }
+  async function planOfAnn() {
+    c.principal = "ann";
+    printed.length = 0;
+    await plan([write("ann/compose.yaml", JSON.stringify({ name: "shop", ...services("web") }))], options);
+    return printed.join("");
+  }
+  git(".", "init -q -b main ann");
+  await release("ann", "ann", "web:1");
+  git(".", "clone -q ann bob");
+  await release("bob", "bob", "web:2");
+  git("ann", "commit -q --allow-empty -m note");
+  expect(await planOfAnn()).toContain("OUTDATED CHECKOUT: this undoes release 2 of /shop");
+  git("ann", "pull -q --no-rebase --no-edit ../bob main");
+  expect(await planOfAnn()).not.toContain("OUTDATED");
 });
 
 describe("variables", () => {

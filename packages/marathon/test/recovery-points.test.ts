@@ -2,6 +2,7 @@ import { encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { listNotices, runToCompletion, unmarkedOldCopies } from "../src/index.ts";
 import { storeKeys } from "../src/store-keys.ts";
+import { setCatalog } from "../src/volume-backups/plan-backup.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { causeOf, measure } from "./measured-volumes.ts";
 import {
@@ -110,6 +111,25 @@ describe("replaced data", () => {
     expect(up(c)).toEqual(["db", "migrate"]);
     endMigration(c);
     expect(up(c)).toEqual(["db", "web"]);
+  });
+
+  it("advises a rollback only to the release that had the data, and only until it has happened", () => {
+    const c = migrating();
+    endMigration(c);
+    const { number } = c.marathon.state.releases.of("/shop").at(-2);
+    expect(plan(c, restore).message).toContain(`mesolite rollback /shop --to ${number}`);
+    const { backups } = c.marathon.state;
+    const listed = backups.all;
+    backups.unlisted = [];
+    // The project may have been removed since, and its releases numbered anew.
+    for (const earlier of [{ timeMs: 1 }, { release: 99 }]) {
+      setCatalog(c.marathon.state, [{ ...listed[0], ...earlier }]);
+      expect(plan(c, restore).message).toMatch(/^The data of an earlier release is migrated to release \d+$/);
+    }
+    setCatalog(c.marathon.state, listed);
+    expect(c.http("POST", `/v2/releases/shop/rollback?to=${number}`).status).toBe(200);
+    c.advance(60_000);
+    expect(plan(c, restore).message).toBeUndefined();
   });
 
   it("does not get the migration whose failure the restore undoes", () => {

@@ -12,6 +12,7 @@ import { expiredClusterBackups, expiredVolumeBackups } from "../src/volume-backu
 import { onBackupsChecked } from "../src/volume-backups/run-schedule.ts";
 import { cluster } from "./cluster.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
+import { loseFirstAgent } from "./operated-volumes.ts";
 import { resident } from "./resident-app.ts";
 import { teams } from "./teams.ts";
 
@@ -128,6 +129,63 @@ describe("the choice of a backup", () => {
     check(c, noonMs, [own, backup(c, "x", 20, { uuid: "x" }), backup(c, "y", 10, { uuid: "y" })]);
     expect(choose(c)[0]).toBe("own");
     expect(new Set(choose(c))).toEqual(new Set(["own", "x", "y"]));
+  });
+});
+
+describe("a volume that replaces a deleted one", () => {
+  const dryRun = (c: FakeCluster, request: object) => {
+    const { json } = c.http("POST", "/v2/volume-operations?dryRun=true", { kind: "restore", target: "/db", ...request });
+    return json.message ?? json.operations[0].backup.id;
+  };
+  function recreated(more: (c: FakeCluster) => SavedBackup[] = () => []): FakeCluster {
+    const c = deployed(resident("/db"), resident("/staging"));
+    const empty = [
+      { ...backup(c, "eeeeeeee", noonMs, {}, false), isBeforeMigration: true as const },
+      backup(c, "ffffffff", noonMs + 9 * minuteMs),
+    ];
+    const old = ["aaaaaaaa", "bbbbbbbb"].map((id, i) => backup(c, id, noonMs - (2 - i) * hourMs, { uuid: "old" }));
+    check(c, noonMs, [...old, ...empty, ...more(c)]);
+    return c;
+  }
+
+  it.each([{}, { target: "/staging", from: "/db" }, { kind: "download", path: "rows" }])(
+    "does not silently get its own first backups: %j",
+    (request) => expect(dryRun(recreated(), request)).toMatch(/ffffffff.*new volume.*earlier volume.*bbbbbbbb.*--backup/),
+  );
+
+  it("gets the backup that the request selects", () => {
+    const requests = [{ backup: "bbbbbbbb" }, { backup: "ffffffff" }, { at: "2030-06-12T11:30:00Z" }, { kind: "verify" }];
+    expect(requests.map((one) => dryRun(recreated(), one))).toEqual(["bbbbbbbb", "ffffffff", "bbbbbbbb", "ffffffff"]);
+  });
+
+  it("gets its latest backup after a day, or after one that a user has made", () => {
+    for (const more of [(c) => backup(c, "cccccccc", noonMs + dayMs), (c) => backup(c, "cccccccc", noonMs + hourMs, {}, false)])
+      expect(
+        dryRun(
+          recreated((c) => [more(c)]),
+          {},
+        ),
+      ).toBe("cccccccc");
+  });
+
+  it("gets its latest backup if it is lost itself", () => {
+    const c = recreated();
+    loseFirstAgent(c, "TASK_GONE_BY_OPERATOR");
+    expect(dryRun(c, {})).toBe("ffffffff");
+  });
+
+  it("is not confused with a sibling, or with a volume of another cluster", () => {
+    const c = deployed(resident("/db", 2));
+    const [own, sibling] = volumesOf(c);
+    const foreign = { ...backup(c, "aaaaaaaa", 1, { uuid: "old" }), cluster: "other" };
+    check(c, noonMs, [foreign, backup(c, "bbbbbbbb", 2, sibling), backup(c, "ffffffff", 3)]);
+    expect(dryRun(c, { target: own.id })).toBe("ffffffff");
+  });
+
+  it("must be deployed before its backups can be restored", () => {
+    const c = deployed();
+    check(c, noonMs, [backup(c, "aaaaaaaa", 1, { uuid: "old" })]);
+    expect(dryRun(c, {})).toContain("has backups, but no longer exists. Deploy it again");
   });
 });
 
