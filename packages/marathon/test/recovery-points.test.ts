@@ -121,7 +121,7 @@ describe("replaced data", () => {
     const { backups } = c.marathon.state;
     const listed = backups.all;
     backups.unlisted = [];
-    // The project may have been removed since, and its releases numbered anew.
+    // The project may have been removed since, and its releases numbered from 1.
     for (const earlier of [{ timeMs: 1 }, { release: 99 }]) {
       setCatalog(c.marathon.state, [{ ...listed[0], ...earlier }]);
       expect(plan(c, restore).message).toMatch(/^The data of an earlier release is migrated to release \d+$/);

@@ -12,7 +12,6 @@ import { expiredClusterBackups, expiredVolumeBackups } from "../src/volume-backu
 import { onBackupsChecked } from "../src/volume-backups/run-schedule.ts";
 import { cluster } from "./cluster.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
-import { loseFirstAgent } from "./operated-volumes.ts";
 import { resident } from "./resident-app.ts";
 import { teams } from "./teams.ts";
 
@@ -170,7 +169,12 @@ describe("a volume that replaces a deleted one", () => {
 
   it("gets its latest backup if it is lost itself", () => {
     const c = recreated();
-    loseFirstAgent(c, "TASK_GONE_BY_OPERATOR");
+    const { all } = c.marathon.state.backups;
+    c.away.add(volumesOf(c)[0].agent.agentId);
+    c.update(c.running("/db")[0].info.task_id.value, "TASK_GONE_BY_OPERATOR");
+    c.restart();
+    c.advance(20_000);
+    check(c, noonMs, all);
     expect(dryRun(c, {})).toBe("ffffffff");
   });
 
@@ -184,8 +188,11 @@ describe("a volume that replaces a deleted one", () => {
 
   it("must be deployed before its backups can be restored", () => {
     const c = deployed();
-    check(c, noonMs, [backup(c, "aaaaaaaa", 1, { uuid: "old" })]);
-    expect(dryRun(c, {})).toContain("has backups, but no longer exists. Deploy it again");
+    const named = { uuid: "data", target: "/shop/data", containerPath: undefined };
+    check(c, noonMs, [backup(c, "aaaaaaaa", 1, { uuid: "old" }), backup(c, "bbbbbbbb", 1, named)]);
+    expect(dryRun(c, {})).toContain("/db has backups. To restore one, first deploy it again");
+    expect(dryRun(c, { target: "/shop/db" })).toContain("/shop/data has backups");
+    expect(dryRun(c, { target: "/typo" })).toContain("List the volumes");
   });
 });
 

@@ -227,7 +227,8 @@ function targetOf(id: string, releases: readonly KeptRelease[], { query }: ApiRe
   const choose = `To choose one, run "mesolite versions ${id}" and "mesolite rollback ${id} --to RELEASE"`;
   const to = query["to"]?.[0];
   const target = to === undefined ? rollbackTargetOf(releases) : releases.find(({ number }) => String(number) === to);
-  if (!target && to === undefined) return conflict(`No earlier release has succeeded. ${choose}`);
+  if (!target && to === undefined)
+    return conflict(`No earlier release has succeeded, except any that a rollback has already left. ${choose}`);
   if (!target) return err({ kind: "notFound", message: `The group has no such release. ${choose}` });
   if (target.outcome === "succeeded" || flag(query, "force")) return ok(target);
   return conflict(

@@ -8,6 +8,7 @@ import type { CatalogEntry } from "../state/backup-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { currentHostPaths, currentVolumes, currentVolumesOf, targetsOf } from "./current-volumes.ts";
 import { isDamaged, repositoryProblem } from "./plan-backup.ts";
+import { isAvailable } from "./recover-volumes.ts";
 
 interface BackupQuery {
   readonly from?: string | undefined;
@@ -21,6 +22,9 @@ interface ChosenBackup extends BackupSubject {
   readonly timeMs: number;
   readonly release: number | undefined;
 }
+
+/** The default schedule is daily, so every later backup has at least a day of the volume's own data. */
+const firstDayMs = 86_400_000;
 
 /** A team of another cluster may have the same name, so only an administrator sees that cluster's backups. */
 export function isVisible({ frameworkId }: MarathonState, { backup, volume }: CatalogEntry, canView: CanView): boolean {
@@ -71,6 +75,33 @@ export function chooseBackups(
     chosen.push({ ...entry.volume, snapshotId: entry.backup.id, timeMs: entry.backup.timeMs, release: entry.backup.release });
   }
   return ok(chosen);
+}
+
+/**
+ * A volume that replaces a deleted one starts empty, and is saved within minutes. Its first automatic backups are then the latest,
+ * but probably not the wanted ones, so the request must choose. A volume that is lost itself just gets its latest backup.
+ */
+export function ambiguityOf(state: MarathonState, chosen: readonly ChosenBackup[], query: BackupQuery): Refusal | undefined {
+  if (query.backup !== undefined || query.atMs !== undefined) return undefined;
+  const current = new Map(Array.from(currentVolumes(state, true), (one) => [one.uuid, one]));
+  for (const { target, containerPath, number, uuid, snapshotId, timeMs } of chosen) {
+    const live = current.get(uuid);
+    if (!live || !isAvailable(state, live)) continue;
+    const entries = (state.backups.byTarget.get(target) ?? []).filter(
+      ({ backup, volume }) =>
+        backup.cluster === state.frameworkId && volume.containerPath === containerPath && volume.number === number,
+    );
+    const own = entries.flatMap(({ backup, volume }) => (volume.uuid === uuid ? backup : []));
+    const firstMs = own.at(-1)?.timeMs ?? timeMs;
+    if (timeMs >= firstMs + firstDayMs || own.some((one) => !one.isScheduled && !one.isBeforeMigration)) continue;
+    const earlier = entries.find(
+      ({ backup, volume }) => backup.timeMs < firstMs && !current.has(volume.uuid) && !isDamaged(state.backups, backup),
+    )?.backup;
+    if (!earlier) continue;
+    const message = `The latest backup of ${target}, ${snapshotId.slice(0, 8)}, is of a new volume, which may have started empty. The last backup of an earlier volume is ${earlier.id.slice(0, 8)}, from ${timestampOf(earlier.timeMs)}. Choose one with --backup ID; \`mesolite volumes backups ${target}\` lists all`;
+    return { kind: "conflict", message };
+  }
+  return undefined;
 }
 
 function shortName({ target, containerPath }: BackupSubject): string {

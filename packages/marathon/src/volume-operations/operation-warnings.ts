@@ -3,6 +3,7 @@ import { oneLine } from "@mesolite/base";
 import { isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import type { KeptRelease } from "../state/release-state.ts";
 import { releaseOf } from "../versions/release-history.ts";
 import { partitionText, unreachableHome } from "./check-destination.ts";
 import { hasFailedInRelease, migrationsOfData } from "./dependent-migrations.ts";
@@ -17,11 +18,7 @@ export function planWarning(state: MarathonState, record: VolumeOperationRecord)
   const failed = migrationsOfData(state, record).filter((app) => hasFailedInRelease(state, app));
   const warnings = [
     machine !== undefined && partitionText(machine),
-    migrations &&
-      current &&
-      backup?.release !== undefined &&
-      backup.release !== current.number &&
-      `The data of release ${backup.release} is migrated to release ${current.number}. To keep its schema, first run \`mesolite rollback ${current.groupId} --to ${backup.release}\``,
+    migrations && current && backup && schemaWarning(state, backup, current),
     ...failed.map(({ id }) => `${id} does not run again, because it failed in its release`),
     ...sets.map(
       ({ hostPath, parts: [part] }) =>
@@ -30,6 +27,25 @@ export function planWarning(state: MarathonState, record: VolumeOperationRecord)
     unsavedWarning(state, record),
   ];
   return warnings.filter(Boolean).join(". ") || undefined;
+}
+
+function schemaWarning(
+  state: MarathonState,
+  { release, time }: NonNullable<VolumeOperationRecord["backup"]>,
+  current: KeptRelease,
+): string | undefined {
+  if (release === undefined) return undefined;
+  const kept = state.releases.of(current.groupId);
+  // The releases of a project that was removed and deployed again are numbered from 1.
+  const saved = kept.find(({ number, version }) => number === release && version <= time);
+  if (!saved) return `The data of an earlier release is migrated to release ${current.number}`;
+  const originalOf = (number: number): number => {
+    const restores = kept.find((one) => one.number === number)?.restores;
+    return restores === undefined ? number : originalOf(restores);
+  };
+  return originalOf(release) === originalOf(current.number)
+    ? undefined
+    : `The data of release ${release} is migrated to release ${current.number}. To keep its schema, first run \`mesolite rollback ${current.groupId} --to ${release}\``;
 }
 
 /** Names the other places in which the volumes' users keep data. */

@@ -1,12 +1,12 @@
 /** Plans a verification or a download, which need the repository and any agent, but not the volumes. */
-import { ok, type Result } from "@mesolite/base";
+import { err, ok, type Result } from "@mesolite/base";
 import type { AgentInfo } from "../model/instance.ts";
 import type { VolumeOperationRecord, VolumePart, VolumeSet } from "../model/volume-operation.ts";
 import type { Refusal } from "../refusal.ts";
 import { isWithin, normalisePath } from "../runspec/app/host-data.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { chooseBackups } from "../volume-backups/choose-backup.ts";
+import { ambiguityOf, chooseBackups } from "../volume-backups/choose-backup.ts";
 import { conflict, isUnsaved, membersOf, type SourceContext } from "./plan-sources.ts";
 import type { Selection } from "./select-volumes.ts";
 import { declarationsOf, isAgentAbsent, subjectOf } from "./volume-sets.ts";
@@ -27,6 +27,8 @@ export function planBackupRead(
     canRead,
   );
   if (!chosen.ok) return chosen;
+  const ambiguity = request.kind === "download" && ambiguityOf(state, chosen.value, query);
+  if (ambiguity) return err(ambiguity);
   const sets = members.map(({ set, part }, i): VolumeSet => {
     const { snapshotId, name } = chosen.value[i]!;
     return { ...set, parts: [{ ...part, source: { kind: "restore", snapshotId, name } }] };

@@ -15,7 +15,7 @@ import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isMarkedOutdated } from "../state/newer-copies.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
-import { chooseBackups } from "../volume-backups/choose-backup.ts";
+import { ambiguityOf, chooseBackups } from "../volume-backups/choose-backup.ts";
 import { limitMiB } from "../volumes/volume-sizes.ts";
 import { type Selection, selectVolumes } from "./select-volumes.ts";
 import { declarationsOf, instanceOf, isAgentDown, isDropped, liveUsersOf, locationOf, subjectOf } from "./volume-sets.ts";
@@ -134,6 +134,8 @@ export function planSources(
         return err({ ...chosen.error, message: `${chosen.error.message}. ${remedy}` });
       }
       if (!chosen.ok) return chosen;
+      const ambiguity = group === named && ambiguityOf(state, chosen.value, choice);
+      if (ambiguity) return err(ambiguity);
       for (const [i, { snapshotId, name, timeMs, sizeMiB, usedMiB, writers, release }] of chosen.value.entries()) {
         data.set(wanted[i]!.part, { source: { kind: "restore", snapshotId, name }, sizeMiB, usedMiB, writers });
         backup ??= { id: snapshotId, time: timestampOf(timeMs), release };

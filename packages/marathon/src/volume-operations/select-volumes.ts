@@ -6,10 +6,12 @@ import type { Refusal } from "../refusal.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { jobPath, volumeNamesOfJob } from "../runspec/job/run-spec.ts";
-import { absoluteId } from "../runspec/path-id.ts";
+import { absoluteId, parentId } from "../runspec/path-id.ts";
+import { appsWithin } from "../runspec/root.ts";
 import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isOldCopy } from "../state/volume-state.ts";
+import { isVisible } from "../volume-backups/choose-backup.ts";
 import { hostSet, hostSetsOf, instanceSet, isDropped, namedSet, setsOfInstances } from "./volume-sets.ts";
 
 /** Some volumes of a set. */
@@ -57,8 +59,18 @@ export function selectVolumes(state: MarathonState, text: string, canView: CanVi
       ? `${place.path} of ${place.appId} is not a persistent or named volume, and is not saved. ${savingAdvice}`
       : state.root.apps.has(id) && canView(id)
         ? `${id} has no persistent or named volumes`
-        : `'${text}' is neither a volume nor an app, pod or job with volumes. List the volumes with \`mesolite volumes\``;
+        : `'${text}' is neither a volume nor an app, pod or job with volumes. ${adviceFor(state, id, canView)}`;
   return err({ kind: "notFound", code: "volumeNotFound", message });
+}
+
+/** The backups of a service are under the names of its volumes, so those of a removed project count for all its services. */
+function adviceFor(state: MarathonState, id: string, canView: CanView): string {
+  const groupId = parentId(id);
+  const isRemoved = groupId !== "/" && appsWithin(state.root, groupId).length === 0;
+  for (const [target, entries] of state.backups.byTarget)
+    if ((target === id || (isRemoved && parentId(target) === groupId)) && entries.some((one) => isVisible(state, one, canView)))
+      return `${target} has backups. To restore one, first deploy it again`;
+  return "List the volumes with `mesolite volumes`";
 }
 
 function namedSets(state: MarathonState, names: readonly string[]): readonly VolumeSet[] {
