@@ -75,6 +75,7 @@ export const projectOriginSchema = object(
     checkout: array(name("An opaque ID."), "The IDs of the project's directory. Directories that share one are the same.").max(4),
     repository: name("An opaque ID that all clones of the project's directory share.").optional(),
     revision: revisionSchema.optional(),
+    history: array(name("A hash."), "The latest commits that `revision` contains.").max(1000).optional(),
     differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
       .max(1000)
       .optional(),

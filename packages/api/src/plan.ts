@@ -235,7 +235,7 @@ export const planSchema = object(
         },
         "A current release.",
       ),
-      "The releases of other users that the change undoes, because it comes from the commit of an earlier release.",
+      "The releases of other users that the change undoes, because it has the commit of an earlier release, but not theirs.",
     ).optional(),
     stuckServices: array(
       string(),

@@ -4,11 +4,14 @@ import { realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import type { ProjectOrigin } from "@mesolite/api";
 
+/** Adds 4 KB to a request. */
+const maxHistory = 100;
+
 /**
  * Returns IDs by which Marathon recognizes a directory after it was renamed, checked out again, or cloned by a colleague. They are
  * hashes, because Marathon needs neither local paths nor the address of the repository.
  */
-export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checkout" | "repository" | "revision"> {
+export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checkout" | "repository" | "revision" | "history"> {
   const stats = statSync(directory, { bigint: true, throwIfNoEntry: false });
   if (!stats) return { checkout: [] };
   const git = (...args: readonly string[]): string | undefined => {
@@ -26,6 +29,7 @@ export function identifyCheckout(directory: string): Pick<ProjectOrigin, "checko
     revision: revisionOf(
       git("--no-optional-locks", "status", "--porcelain=v2", "--branch", "--no-ahead-behind", "--", ".") ?? "",
     ),
+    history: git("rev-list", `--max-count=${maxHistory}`, "HEAD", "--")?.split("\n"),
     checkout: [idOf(hostname(), realpathSync(directory)), ...inode],
     repository: remote === undefined ? undefined : idOf(remote, git("rev-parse", "--show-prefix") ?? ""),
   };

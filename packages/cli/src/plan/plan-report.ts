@@ -31,7 +31,7 @@ export function originReport({ orphans = [], undoneReleases = [] }: Plan): strin
     ...orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`),
     ...undoneReleases.map(
       ({ id, number, principal, commit }) =>
-        `OUTDATED CHECKOUT: this undoes release ${number} of ${id}, which ${cleanText(`${principal} made from the later commit ${commit.slice(0, 7)}`)}. Update the checkout, and apply again\n`,
+        `OUTDATED CHECKOUT: this undoes release ${number} of ${id}, which ${cleanText(`${principal} made from the commit ${commit.slice(0, 7)}`)}. Update the checkout to include it, and apply again\n`,
     ),
   ].join("");
 }

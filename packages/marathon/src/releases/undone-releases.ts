@@ -4,14 +4,14 @@ import type { CanView } from "../permissions/permissions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { releasesOf } from "../versions/release-history.ts";
 
-/** Recognizes an outdated checkout. Marathon knows the order of commits only from the releases that had them. */
+/** Recognizes an outdated checkout. A shallow clone, which has the commit of no release, does not count as one. */
 export function undoneReleases(
   state: MarathonState,
   projects: Projects,
   caller: string | undefined,
   canView: CanView,
 ): Plan["undoneReleases"] {
-  const found = [...projects].flatMap(([id, { revision }]) => {
+  const found = [...projects].flatMap(([id, { revision, history = [] }]) => {
     const releases = revision && canView(id) ? releasesOf(state, id) : [];
     const succeeded = releases.filter((one) => one.outcome === "succeeded" && one.revision);
     const current = succeeded.at(-1);
@@ -21,8 +21,10 @@ export function undoneReleases(
       principal,
       revision: { commit },
     } = current;
-    const [own, theirs] = [revision?.commit, commit].map((wanted) => succeeded.find((one) => one.revision?.commit === wanted));
-    return own && theirs && own.number < theirs.number ? { id, number, principal, commit } : [];
+    const contained = new Set([revision?.commit, ...history]);
+    const own = succeeded.find((one) => contained.has(one.revision?.commit));
+    const theirs = succeeded.find((one) => one.revision?.commit === commit);
+    return own && theirs && own.number < theirs.number && !contained.has(commit) ? { id, number, principal, commit } : [];
   });
   return found.length > 0 ? found : undefined;
 }
