@@ -16,6 +16,7 @@ import { consentsOf, objectionLines } from "../plan/objections.ts";
 import { originReport, planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
+import { requireOpenPorts } from "./closed-ports.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, forCluster, readDefinitions } from "./read-definitions.ts";
 import { releaseResult } from "./release-result.ts";
@@ -36,6 +37,8 @@ interface StartedRequest {
   readonly request: Definition;
   readonly version: string;
   readonly parts: readonly Started[];
+  /** The apps that get new instances. */
+  readonly updated: readonly string[];
 }
 
 type Request = Partial<PlannedRequest> & Pick<PlannedRequest, "definition">;
@@ -77,7 +80,13 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
     if ("deploymentIds" in response || "deploymentId" in response) {
       const ids = "deploymentIds" in response ? response.deploymentIds : [response.deploymentId];
       const accepted = parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined }));
-      started.push({ request: forecast?.orphans && release ? release : definition, version: response.version, parts: accepted });
+      const updated = forecast?.apps.flatMap(({ id, start }) => (start > 0 ? id : [])) ?? [];
+      started.push({
+        request: forecast?.orphans && release ? release : definition,
+        version: response.version,
+        parts: accepted,
+        updated,
+      });
     } else await print(`${savedText(response)}\n`);
   }
   const listed = projects.some(({ origin }) => origin) ? bestEffort(marathonAt(marathon).projects.list()) : undefined;
@@ -120,14 +129,17 @@ async function awaitResults(
     if (wait && isPlanned && !isSettled && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
   }
   if (wait) await checkPlacedUploads(definitions, marathon);
-  if (wait && isPlanned && started.length > 0)
-    await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)), projects);
+  const isOurs = (id: string): boolean => definitions.some(({ route }) => route?.isOurs(id));
+  const services = wait && isPlanned && started.length > 0 ? await printAppliedServices(marathon, isOurs, projects) : [];
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(
       `${apps} ${missing.length === 1 ? "is" : "are"} not running as defined. Run "mesolite explain ${missing[0]}" to see why.`,
     );
   }
+  const updated = new Set(started.flatMap((one) => one.updated));
+  const suspects = services.filter(({ id }) => updated.has(id) && projects.some(({ sources }) => sources.has(id)));
+  await requireOpenPorts(marathon, suspects);
   for (const result of results) await print(`${result}\n`);
 }
 

@@ -9,7 +9,7 @@ import { hasProblem } from "./has-problem.ts";
 export interface GroupExplanation extends ReleaseList {
   readonly groupId: string;
   readonly apps: readonly AppSummary[];
-  /** The explanations of the apps that have a problem. */
+  /** The explanations of the apps that have a problem, or have recently failed requests. */
   readonly problems: readonly Explanation[];
 }
 
@@ -26,11 +26,21 @@ export async function explainGroup(name: string, marathon: string): Promise<Grou
   const apps = (await optional(client.apps.summaries({ app: groupId }))) ?? [];
   const suspects = apps.toSorted((a, b) => Number(!a.reason) - Number(!b.reason)).slice(0, maxExplained);
   const explained = await Promise.all(suspects.map(({ id }) => optional(client.apps.explain(id))));
-  return { groupId, ...list, apps, problems: explained.flatMap((one) => (one && hasProblem(one) ? one : [])) };
+  return {
+    groupId,
+    ...list,
+    apps,
+    problems: explained.flatMap((one) => (one && (hasProblem(one) || failsRequests(one)) ? one : [])),
+  };
+}
+
+/** The requests that a route's rules reject are not the service's failures. */
+function failsRequests({ failedRequests = [] }: Explanation): boolean {
+  return failedRequests.some(({ reason }) => !["address_denied", "rate_limited", "body_too_large"].includes(reason));
 }
 
 export function groupHasProblem({ releases: [newest], problems }: GroupExplanation): boolean {
-  return problems.length > 0 || (newest !== undefined && newest.outcome !== "succeeded");
+  return problems.some(hasProblem) || (newest !== undefined && newest.outcome !== "succeeded");
 }
 
 export function groupReport({ groupId, releases, rollbackTarget, apps, problems }: GroupExplanation, nowMs: number): string {

@@ -41,14 +41,16 @@ async function serviceListing(name: string | undefined, { marathon, json }: Addr
 const confirmTimeoutMs = 10_000;
 
 /**
- * Prints the addresses and problems of the services that `apply` has deployed. A Marathon before 0.1.0 of 2026-12-29 has none.
+ * Prints the addresses and problems of the services that `apply` has deployed, and returns those services. A Marathon before 0.1.0
+ * of 2026-12-29 has none.
  */
 export async function printAppliedServices(
   marathon: string,
   isOurs: (id: string) => boolean,
   projects: readonly ConvertedProject[] = [],
-): Promise<void> {
-  const reports = (await confirmedServices(marathon, isOurs)).map(async (service) => {
+): Promise<readonly ServiceStatus[]> {
+  const services = await confirmedServices(marathon, isOurs);
+  const reports = services.map(async (service) => {
     const project = projects.find(({ sources }) => sources.has(service.id));
     return project ? (await import("./project-addresses.ts")).projectLines(service, project) : appliedLines(service);
   });
@@ -56,6 +58,7 @@ export async function printAppliedServices(
     for (const line of addresses) await print(`${line}\n`);
     for (const line of warnings) writeErr(`${line}\n`);
   }
+  return services;
 }
 
 async function confirmedServices(marathon: string, isOurs: (id: string) => boolean): Promise<readonly ServiceStatus[]> {
