@@ -1,5 +1,5 @@
 // @module-tag slow
-// Moves, downloads and restores that go wrong, on a master and an agent from `init`.
+// Moves, downloads, restores and releases that go wrong, on a master and an agent from `init`.
 import { expect, vi } from "vitest";
 import {
   addUser,
@@ -29,6 +29,7 @@ const composeFile = `services:
 volumes:
   data:
 `;
+let repository = "";
 const command = (words: string): string => `cd shop; MESOLITE_CONTEXT=ann mesolite ${words}`;
 const run = (words: string) => on.laptop.run(command(words));
 const expectFailure = async (words: string, text: string) =>
@@ -40,7 +41,8 @@ step("a move brings the team's stored image, and returns if the service does not
   importBoxImage(on.laptop.pathOf("/run/docker.sock"));
   await createCluster("agent", "b");
   await addUser("ann", "--role deployer --group /shop");
-  await asAdmin(`config set ${(await startRepository()).join(" ")} backup.schedule=off`);
+  repository = (await startRepository()).join(" ");
+  await asAdmin(`config set ${repository} backup.schedule=off`);
   await asAdmin("team set shop --read-only-host-path /home/licence --host-path '/home/shop/%'");
   await on.b.run("mkdir /home/licence; touch /home/licence/key");
   on.laptop.write("shop/Dockerfile", "FROM box:debian\nENV BUILT=1\n");
@@ -92,4 +94,55 @@ step("a verification fails if the stored data is corrupt", async () => {
   const packs = "find /var/lib/repository/data -type f -size +900k";
   await on.a.run(`for pack in $(${packs}); do echo corrupt | dd of=$pack bs=1 seek=500000 conv=notrunc; done`);
   await expectFailure("volumes verify db", "The verification of /shop/db");
+});
+
+const migratedFile = `services:
+  db:
+    build: .
+    init: true
+    command: [sleep, "9999"]
+    volumes: [rows:/data]
+  migrate: { build: ., command: [echo], depends_on: [db] }
+  web:
+    build: .
+    init: true
+    command: busybox httpd -f -p 0.0.0.0:8080 -h /
+    expose: [8080]
+    healthcheck: { test: "busybox nc 127.0.0.1 8080 </dev/null", interval: 1s }
+    depends_on: { migrate: { condition: service_completed_successfully } }
+    x-mesolite: { expose: { host: "\${COMPOSE_PROJECT_NAME}.test" } }
+volumes:
+  rows: { x-mesolite: { backup: { beforeMigration: true } } }
+`;
+
+step("after a project was removed with its volume, a restore does not choose the backup of its empty successor", async () => {
+  await asAdmin(`config set ${repository}`);
+  on.laptop.write("shop/compose.yaml", migratedFile);
+  await run("remove -r /shop --volumes --yes");
+  await run("apply");
+  await run("exec db -- sh -c 'echo order > /data/rows'");
+  const [, id] = /as backup (\w+)/.exec(await run("volumes backup db"));
+  await run("remove -r /shop --volumes --yes");
+  await poll(() => run("volumes")).not.toContain("/shop/rows");
+  await expectFailure("volumes restore db --yes", "/shop/rows has backups");
+  await run("apply");
+  await expectFailure("volumes restore db --yes", `The last backup of an earlier volume is ${id}`);
+  await run(`volumes restore db --backup ${id} --yes`);
+  expect(await run("exec db -- cat /data/rows")).toBe("order\n");
+});
+
+step("a project that is its team's group gets the images of its staging copy, and stops alone", async () => {
+  on.laptop.write("shop/Dockerfile", "FROM box:debian\nENV BUILT=2\n");
+  await run("apply -p staging");
+  await run("apply --images-from /shop/staging");
+  expect(await run("exec db -- env")).toContain("BUILT=2");
+  await run("stop");
+  expect(await runningTasks("/shop/staging")).toHaveLength(2);
+  await run("start");
+});
+
+step("apply fails if a routed service listens only on loopback, although it is healthy", async () => {
+  on.laptop.write("shop/compose.yaml", migratedFile.replace("0.0.0.0", "127.0.0.1"));
+  await expectFailure("apply", "/shop/web listens only on 127.0.0.1:8080");
+  await run("rollback");
 });

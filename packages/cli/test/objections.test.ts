@@ -8,6 +8,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { cluster } from "../../marathon/test/cluster.ts";
 import { measure } from "../../marathon/test/measured-volumes.ts";
 import { apply } from "../src/apply/apply.ts";
+import { stopOrStart } from "../src/change/change.ts";
 import { plan } from "../src/plan/plan.ts";
 import { rollBack } from "../src/rollout/rollout.ts";
 import { serve } from "./serve.ts";
@@ -19,7 +20,7 @@ async function setUp() {
     void text(request).then((body) => {
       const { method = "", url = "" } = request;
       if (url.startsWith("/v2/images::inspect")) return response.end('{"state":"found","image":{"volumes":[]}}');
-      if (!/^\/v2\/(info|apps|pods|groups|releases|volumes|deployments|services)/.test(url))
+      if (!/^\/v2\/(info|apps|pods|groups|releases|volumes|deployments|services|projects)/.test(url))
         return response.writeHead(404).end("{}");
       if (url.includes("enforce") && !url.includes("dryRun")) hooks.beforeCommit();
       const reply = c.http(method, decodeURIComponent(url), body || undefined);
@@ -264,22 +265,30 @@ describe("other files", () => {
     expect(await run(services("web"), { force: true, removeOrphans: true })).toContain("/shop/orders, which is not from this");
   });
 
-  test("do not create a project inside another, whose releases it would block", async () => {
-    const { run } = await setUp();
+  test("of a project inside another do not block its releases, and are not affected by them", async () => {
+    const { c, run, write, options } = await setUp();
     await run(services("web"));
-    for (const id of ["/shop/staging", "/shop/previews/pr-7"])
-      expect(await run({ ...services("web"), "x-mesolite": { id } })).toMatch(/inside the project \/shop,.*--group.*--force/);
-    const staging = { ...services("web"), "x-mesolite": { id: "/shop/staging" } };
-    expect(await run(staging, { force: true })).toBe("applied");
-    expect(await run({ ...staging, ...services("web", "db") })).toBe("applied");
-    expect(await run(services("web", "db"))).toContain("would remove the project /shop/staging, which is inside it");
+    // This copy fits on no machine, so a command that awaited it would fail.
+    const stuck = { image: "web:1", mem_reservation: "9000g" };
+    expect(await run({ services: { web: stuck }, "x-mesolite": { id: "/shop/staging" } })).toBe("applied");
+    const staging = c.marathon.state.root.apps.get("/shop/staging/web");
+    const timer = setInterval(() => c.advance(5_000), 20);
+    onTestFinished(() => clearInterval(timer));
+    const waiting = { ...options, wait: true, timeout: 20_000 };
+    await apply([write("a/shop/compose.yaml", JSON.stringify(services("web", "db")))], waiting);
+    await rollBack("/shop", waiting);
+    await stopOrStart("/shop", "stop", waiting);
+    expect(c.running("/shop/web")).toHaveLength(0);
+    expect(c.marathon.state.root.apps.get("/shop/staging/web")).toEqual(staging);
+    await stopOrStart("/shop", "start", waiting);
+    expect([c.running("/shop/web").length, c.running("/shop/db").length]).toEqual([1, 0]);
+    expect(c.marathon.state.root.apps.get("/shop/staging/web")).toEqual(staging);
   });
 
-  test("can create a project beside other projects and apps", async () => {
-    const { c, run } = await setUp();
-    c.http("POST", "/v2/apps", { id: "/shop/orders", cmd: "x" });
-    for (const id of ["/shop/live", "/shop/staging"])
-      expect(await run({ ...services("web"), "x-mesolite": { id } })).toBe("applied");
+  test("do not make a project of a group that has other projects", async () => {
+    const { run } = await setUp();
+    await run({ ...services("web"), "x-mesolite": { id: "/shop/live" } });
+    expect(await run(services("web"))).toContain("/shop/live/web, which is not from this");
   });
 });
 

@@ -1,4 +1,5 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
+import { posix } from "node:path";
 import { foreignFormatLines } from "@mesolite/api";
 import { labelOf } from "@mesolite/base";
 import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
@@ -63,7 +64,7 @@ export async function readDefinitions(
   }
   const { groupedByProject, readCompose } = await import("../compose/read-compose.ts");
   for (const { file, project } of await readCompose(groupedByProject(projects, composeFiles, names, options), options, target))
-    definitions.push({ ...definitionOf(file, project.group), project });
+    definitions.push(projectDefinitionOf(file, project));
   return definitions;
 }
 
@@ -80,10 +81,17 @@ export async function forCluster(
     if (read) {
       const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
       const project = await fitToCluster(file, read, marathon, timeoutMs, options);
-      completed.push({ ...definitionOf(file, project.group), project, paths: project.paths });
+      completed.push({ ...projectDefinitionOf(file, project), paths: project.paths });
     } else completed.push(definition.route ? await withHashes(definition, marathon) : definition);
   }
   return completed;
+}
+
+/** The subgroups of a project are other projects. */
+function projectDefinitionOf(file: string, project: ConvertedProject): Definition {
+  const { route, ...definition } = definitionOf(file, project.group);
+  const isOurs = (id: string): boolean => id === project.group.id || posix.dirname(id) === project.group.id;
+  return { ...definition, route: route && { ...route, isOurs }, project };
 }
 
 /** Fixes the pushed images and the local files of a definition that is not a project. */

@@ -61,7 +61,7 @@ async function changeProject(id: string, action: ProjectAction, options: Options
   }
   requireConsent(plan, options, planReport(plan));
   const isGroup = !plan.apps.some((app) => app.id === id);
-  await deployChange({ id, isGroup }, projects.change(id, action, { force, accept: consentsOf(options) }), options);
+  await deployChange({ id, isGroup, plan }, projects.change(id, action, { force, accept: consentsOf(options) }), options);
   return true;
 }
 

@@ -1,3 +1,5 @@
+import { posix } from "node:path";
+import type { Plan } from "@mesolite/api";
 import type { WriteResult } from "@mesolite/client";
 import { routeOf } from "../apply/route-of.ts";
 import { waitForApps } from "../apply/wait-for-apps.ts";
@@ -14,6 +16,8 @@ export type Options = WaitOptions & Addresses;
 interface Subject {
   readonly id: string;
   readonly isGroup?: boolean;
+  /** The plan of a group's change. The subgroups that it leaves alone, such as other projects, are not awaited. */
+  readonly plan?: Pick<Plan, "apps">;
 }
 
 /** Waits for Marathon to accept a change, and then for its deployment, unless --no-wait is set. */
@@ -29,12 +33,14 @@ export async function startDeployment(id: string, request: Promise<WriteResult>)
 /** Waits until a deployment finishes, subject to `--no-wait` and `--timeout`. */
 export async function follow(
   deploymentId: string,
-  { id, isGroup }: Subject,
+  { id, isGroup, plan }: Subject,
   { marathon, wait, timeout }: Options,
 ): Promise<void> {
   if (!wait) return print(`${id}: deployment ${deploymentId} started\n`);
   const route = routeOf(isGroup ? { id, apps: [] } : { id });
-  const missing = route ? await waitForApps(marathon, deploymentId, route, timeout) : [];
+  const groupIds = plan && new Set([id, ...plan.apps.map((app) => posix.dirname(app.id))]);
+  const isOurs = (appId: string): boolean => route?.isOurs(appId) === true && (groupIds?.has(posix.dirname(appId)) ?? true);
+  const missing = route ? await waitForApps(marathon, deploymentId, { isOurs }, timeout) : [];
   const failure = await failureOf(marathon, deploymentId);
   if (failure !== undefined) throw new CommandError(`The deployment of ${id} failed: ${failure}.`);
   if (missing.length > 0)

@@ -80,6 +80,10 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   const accept = planned.objections && consentsOf(options);
   if (!force && planned.apps.some(({ waiting }) => waiting) && planned.apps.some((app) => app.change === "remove"))
     await print("The removed apps stop last. To free their resources first, repeat the command with --force\n");
-  await follow(await startDeployment(id, client.rollBack(id, { to, force, accept })), { id, isGroup: true }, options);
+  await follow(
+    await startDeployment(id, client.rollBack(id, { to, force, accept })),
+    { id, isGroup: true, plan: planned },
+    options,
+  );
   if (wait && planned.apps.length > 0) await print(`${id} is back at release ${to}.\n`);
 }

@@ -5,7 +5,7 @@ import { type Edit, markRestart, type UpdateOptions, updateRoot } from "../deplo
 import { forbidden, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import { appsWithin, byParent, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
+import { byParent, ownAppsOf, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isActive } from "../state/project-state.ts";
@@ -53,7 +53,7 @@ function onEachApp(action: Action): Change {
     const [{ state }, id] = [now, absoluteId(path)];
     const refusal = forbidden(state, request, "update_apps", id);
     if (refusal) return refused(refusal);
-    const apps = [state.root.apps.get(id) ?? appsWithin(state.root, id)].flat();
+    const apps = [state.root.apps.get(id) ?? ownAppsOf(state.root, id)].flat();
     if (id === "/" || apps.length === 0) return refused({ kind: "groupNotFound", id });
     const edit: Edit = function* (draft) {
       for (const app of apps) {

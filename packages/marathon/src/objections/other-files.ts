@@ -4,7 +4,7 @@ import { isComposeService } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { dataOf, isShownBy } from "../runspec/app/data-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
-import { appsWithin, type RootDraft } from "../runspec/root.ts";
+import { ownAppsOf, type RootDraft } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { serviceDataOf, type ServiceSource } from "../state/service-origins.ts";
@@ -13,7 +13,7 @@ import type { Projects, ReviewedChange, Rule } from "./reviewed-change.ts";
 export const foreignMembers: Rule = function* ({ state, projects, canView }) {
   const found: Objection[] = [];
   for (const id of projects.keys()) {
-    const [first, ...more] = appsWithin(state.root, id).filter((app) => parentId(app.id) !== id || !isComposeService(app));
+    const [first, ...more] = ownAppsOf(state.root, id).filter((app) => parentId(app.id) !== id || !isComposeService(app));
     yield state.root.apps.size / 100;
     if (!first) continue;
     const others = `${canView(first.id) ? first.id : "an app"}${more.length === 0 ? ", which is" : ` and ${more.length} more, which are`}`;
@@ -27,7 +27,7 @@ export const servicesFromOtherFiles: Rule = function* (change) {
   const { state, update, projects } = change;
   const found: Objection[] = [];
   for (const [groupId, origin] of projects) {
-    const deployed = appsWithin(state.root, groupId).filter(isComposeService);
+    const deployed = ownAppsOf(state.root, groupId).filter(isComposeService);
     const kinship = kinshipOf(change, deployed, groupId, origin);
     yield deployed.length + state.root.apps.size / 100;
     for (const { id } of deployed) {
@@ -57,7 +57,7 @@ function kinshipOf(
 ): "same" | "other" | "unknown" {
   const sources = deployed.flatMap(({ id }) => state.origins.get(id)?.source ?? []);
   if (sources.some((source) => isSameCheckout(source, origin))) return "same";
-  const defined = appsWithin(update.after, groupId);
+  const defined = ownAppsOf(update.after, groupId);
   const staying = deployed.filter(({ id }) => update.after.apps.has(id));
   const keepsProgram = staying.some(
     (app) => serviceDataOf(app).program === serviceDataOf(update.after.apps.get(app.id)!).program,

@@ -1,3 +1,4 @@
+import { isComposeService } from "@mesolite/base";
 import type { App } from "./app/app.ts";
 import { EditedMap } from "./edited-map.ts";
 import { ancestorsOf, parentId } from "./path-id.ts";
@@ -109,6 +110,13 @@ export function byParent<T>(items: Iterable<T>, idOf: (item: T) => string): Map<
 
 export function appsWithin(root: Pick<Root, "apps">, groupId: string): App[] {
   return [...root.apps.values()].filter((app) => groupId === "/" || app.id.startsWith(`${groupId}/`));
+}
+
+/** Like `appsWithin`, but a Compose project does not include the projects inside it. Its group may be that of a whole team. */
+export function ownAppsOf(root: Pick<Root, "apps">, groupId: string): App[] {
+  const all = appsWithin(root, groupId);
+  const isProject = all.some((app) => parentId(app.id) === groupId && isComposeService(app));
+  return isProject ? all.filter((app) => parentId(app.id) === groupId || !isComposeService(app)) : all;
 }
 
 /**
