@@ -67,6 +67,21 @@ test("closing a session leaves nothing running in the container", async () => {
   expect(await findRunningWith(seconds)).toEqual([]);
 });
 
+test("a session that is closed while the engine starts its command leaves nothing running", async () => {
+  const seconds = String(randomInt(1e8, 1e9));
+  const session = await open(`sleep ${seconds}`);
+  session.close();
+  await session.ended;
+  await readAll(await open("true")); // By now, the engine has started the first command.
+  expect(await findRunningWith(seconds)).toEqual([]);
+});
+
+test("a signal reaches a command that the engine is still starting", async () => {
+  const session = await open("exec sleep 100");
+  expect(await session.signal(9)).toMatchObject({ ok: true });
+  expect((await readAll(session)).status).toBe("137");
+});
+
 test("a container's main command can receive terminal input", async () => {
   const typed = world.command("read -r x; echo got $x $(stty size); exec sleep 100", { terminal: { rows: 0, columns: 0 } });
   expect(await containerizer.launch(typed, 1)).toMatchObject({ kind: "started" });
