@@ -1,4 +1,5 @@
 /** Runs command checks inside Docker containers, like `docker exec`. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { type CheckProbe, type CheckResult, isRunnable, oneLine } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import { commandResult, commandTimedOut } from "../probe/command-result.ts";
@@ -11,6 +12,12 @@ import { OutputFrames } from "./output-frames.ts";
 const keptOutputBytes = 4096;
 /** The timeout for killing a check's command, so that a hung engine does not delay the check result for long. */
 const killTimeoutMs = 5_000;
+
+interface ExecState {
+  readonly Pid: number;
+  readonly Running: boolean;
+  readonly ExitCode: number | null;
+}
 
 /** @param keep receives all of the command's output as it arrives */
 export async function probeByExec(
@@ -48,8 +55,21 @@ export async function probeByExec(
  * pid.
  */
 export async function killExec(engine: Engine, id: string, signal: AbortSignal): Promise<void> {
-  const { Pid } = await engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${id}/json`, signal });
-  if (Pid > 0) await killSession(Pid);
+  const pid = await pidOfExec(engine, id, signal);
+  if (pid !== undefined) await killSession(pid);
+}
+
+/**
+ * Returns undefined if the command has ended without a pid. The engine confirms a start before it knows the pid, and has no
+ * notification for that, so this asks again until `signal` aborts.
+ */
+export async function pidOfExec(engine: Engine, id: string, signal: AbortSignal): Promise<number | undefined> {
+  for (let pauseMs = 10; ; pauseMs *= 2) {
+    const { Pid, Running, ExitCode } = await engine.call<ExecState>({ method: "GET", path: `/exec/${id}/json`, signal });
+    if (Pid > 0) return Pid;
+    if (!Running && ExitCode !== null) return undefined;
+    await sleep(Math.min(pauseMs, 200), undefined, { signal });
+  }
 }
 
 async function runExec(
@@ -73,7 +93,7 @@ async function runExec(
     last = combined.subarray(-keptOutputBytes);
   }
   // The output stream normally ends when the command exits.
-  const { ExitCode, Running } = await engine.call<{ ExitCode: number | null; Running: boolean }>({
+  const { ExitCode, Running } = await engine.call<ExecState>({
     method: "GET",
     path: `/exec/${id}/json`,
   });

@@ -6,7 +6,7 @@ import { within } from "../deadline.ts";
 import { ResizeQueue } from "../sessions/resize-queue.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import { writeTo } from "../sessions/write-to.ts";
-import { killExec } from "./docker-probe.ts";
+import { killExec, pidOfExec } from "./docker-probe.ts";
 import type { Engine } from "./engine.ts";
 import { OutputFrames } from "./output-frames.ts";
 
@@ -98,9 +98,9 @@ class DockerSession implements Session {
 
   async signal(signal: number): Promise<Result<undefined>> {
     try {
-      const { Pid } = await this.#engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${this.#id}/json` });
-      if (!(Pid > 0)) return err("the command has already exited");
-      process.kill(Pid, signal); // The engine has no API to signal an exec command, so signal its host pid.
+      const pid = await within(killTimeoutMs, (timeout) => pidOfExec(this.#engine, this.#id, timeout));
+      if (pid === undefined) return err("the command has already exited");
+      process.kill(pid, signal); // The engine has no API to signal an exec command, so signal its host pid.
       return ok(undefined);
     } catch (error) {
       return err(`cannot send signal ${signal} to the command: ${errorMessage(error)}`);
