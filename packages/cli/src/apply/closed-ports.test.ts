@@ -1,7 +1,7 @@
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { closedPorts } from "./closed-ports.ts";
+import { closedPorts, requireOpenPorts } from "./closed-ports.ts";
 
 const service = (id: string, more: object) => ({
   id,
@@ -45,4 +45,16 @@ test("a published port on loopback is only a warning, because databases start so
 
 test("does not test a port that is not exposed, or a service without an instance", async () => {
   expect((await check([service("/local", {}), { ...routed("/local"), endpoints: [] }])).asked).toEqual([]);
+});
+
+test("of several projects, only the broken one gets the advice to roll back", async () => {
+  const marathon = await serve((request, response) => {
+    void text(request).then((body) => {
+      const finding = findings[body.includes("/shop/") ? "/local" : "/open"];
+      response.end(JSON.stringify({ steps: [{ step: "listener", ...finding }] }));
+    });
+  });
+  await expect(requireOpenPorts(marathon, ["/blog/web", "/shop/web"].map(routed))).rejects.toThrow(
+    /run "mesolite rollback \/shop"\.$/,
+  );
 });

@@ -13,15 +13,17 @@ const budgetMs = 10_000;
 interface ClosedPorts {
   readonly errors: readonly string[];
   readonly warnings: readonly string[];
+  /** The projects that have the errors. */
+  readonly broken: ReadonlySet<string>;
 }
 
 /** @param services those of Compose projects @throws CommandError if a route cannot work */
 export async function requireOpenPorts(marathon: string, services: readonly ServiceStatus[]): Promise<void> {
-  const { errors, warnings } = await closedPorts(marathon, services);
+  const { errors, warnings, broken } = await closedPorts(marathon, services);
   for (const warning of warnings) writeErr(`Warning: ${warning}\n`);
   if (errors.length === 0) return;
-  const project = posix.dirname(services[0]!.id);
-  const remedy = `The release is deployed, but its route serves no requests. Apply a fix, or run "mesolite rollback ${project}".`;
+  const rollbacks = [...broken].map((id) => `"mesolite rollback ${id}"`).join(" and ");
+  const remedy = `The release is deployed, but its route serves no requests. Apply a fix, or run ${rollbacks}.`;
   throw new CommandError([...errors, remedy].join("\n"));
 }
 
@@ -37,17 +39,19 @@ export async function closedPorts(marathon: string, services: readonly ServiceSt
     });
   });
   const [errors, warnings]: [string[], string[]] = [[], []];
+  const broken = new Set<string>();
   const [client, endMs] = [marathonAt(marathon), performance.now() + budgetMs];
   while (pending.length > 0 && performance.now() < endMs) {
     const tests = pending.splice(0, maxConcurrent).map(async ({ id, port, isRouted }) => {
       const explanation = await bestEffort(client.networks.explain({ from: id, to: `${id}:${port}` }));
-      return { isRouted, finding: explanation?.steps.find(({ step }) => step === "listener") };
+      return { id, isRouted, finding: explanation?.steps.find(({ step }) => step === "listener") };
     });
-    for (const { isRouted, finding } of await Promise.all(tests)) {
+    for (const { id, isRouted, finding } of await Promise.all(tests)) {
       const isOnLoopback = finding?.code === "wrongInterface";
+      if (isOnLoopback && isRouted) broken.add(posix.dirname(id));
       if (isOnLoopback || (finding?.code === "notListening" && finding.ports.length > 0))
         (isOnLoopback && isRouted ? errors : warnings).push(cleanText(`${finding.text}. ${finding.fix}`));
     }
   }
-  return { errors, warnings };
+  return { errors, warnings, broken };
 }
