@@ -66,7 +66,42 @@ it("the plan of an outdated commit names the newer release of a colleague", () =
     expect(send(principal, commit, "?dryRun=true")).toBeUndefined();
 });
 
+describe("removing a project with its volumes", () => {
+  const remove = (c: FakeCluster, id: string, query = "deleteVolumes=true") => c.http("DELETE", `/v2/groups/${id}?${query}`);
+  const owners = (c: FakeCluster) => (c.advance(60_000), get(c, "volumes").map(({ appId }) => appId));
+
+  it("spares the data of a project inside it, whether that runs or was removed", () => {
+    const c = applied("shop/live", {}, applied("shop"));
+    const refusal = { status: 409, text: expect.stringContaining("/shop/live") };
+    for (const more of ["", "&force=true", "&dryRun=true"])
+      expect(remove(c, "shop", `deleteVolumes=true${more}`)).toMatchObject(refusal);
+    expect(remove(c, "shop/live", "").status).toBe(200);
+    expect(owners(c)).toHaveLength(2);
+    expect(remove(c, "shop")).toMatchObject(refusal);
+  });
+
+  it("works once the inner project has been removed with its data", () => {
+    const c = applied("shop/live", {}, applied("shop"));
+    expect(remove(c, "shop/live").status).toBe(200);
+    expect(remove(c, "shop").status).toBe(200);
+    expect(owners(c)).toEqual([]);
+  });
+
+  it("includes all projects of a group that is not a project itself", () => {
+    const c = applied("shop/live", {}, applied("shop/staging"));
+    expect(remove(c, "shop").status).toBe(200);
+    expect(owners(c)).toEqual([]);
+  });
+});
+
 describe("an expiry", () => {
+  it("refuses a new, permanent project inside its own, which it would destroy", () => {
+    const c = applied("pr", { expiresInSeconds: 600 });
+    const response = c.http("POST", "/v2/releases?force=true", releaseOf("pr/a/live"));
+    expect(response).toMatchObject({ status: 409, text: expect.stringContaining("when /pr expires") });
+    expect(counts(applied("pr/copy", { expiresInSeconds: 600 }, c), "pr/copy")).toEqual([1, 3]);
+  });
+
   it("removes the volumes, secrets and variables of its own project only, also after a failover", () => {
     const c = applied("pr-1", { expiresInSeconds: 3_600 }, applied("pr-10"));
     for (const [owner, name] of [
