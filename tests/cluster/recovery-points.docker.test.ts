@@ -131,7 +131,7 @@ step("after a project was removed with its volume, a restore does not choose the
   expect(await run("exec db -- cat /data/rows")).toBe("order\n");
 });
 
-step("a project that is its team's group gets the images of its staging copy, stops alone, and spares the copy's data", async () => {
+step("a project that is its team's group gets the images of its staging copy, and otherwise spares it", async () => {
   on.laptop.write("shop/Dockerfile", "FROM box:debian\nENV BUILT=2\n");
   await run("apply -p staging");
   await run("apply --images-from /shop/staging");

@@ -39,7 +39,7 @@ import { inheritedRollouts } from "../versions/canaries.ts";
 import { cancelVolumeOperation } from "../volume-operations/end-operation.ts";
 import { type CopyRequest, planCopies, type PlannedCopy, startCopies } from "../volume-operations/plan-copies.ts";
 import { validateMounts } from "../volumes/mount-conflicts.ts";
-import { releaseRemovedApps, deletionRefusal, destroyedBy, type Removal } from "../volumes/remove-volumes.ts";
+import { releaseRemovedApps, destroyedBy, type Removal, removalRefusal } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
 import { deferIsolation, inheritedIsolation } from "./deferred-isolation.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
@@ -235,10 +235,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const deployment = beginDeployment(plan);
   yield affected;
   const { removal, by } = options;
-  if (removal?.withVolumes && by !== "marathon") {
-    const [obstacle] = destroyedBy(state, removal, change).flatMap((volume) => deletionRefusal(state, by, volume) ?? []);
-    if (obstacle) return err(obstacle);
-  }
+  const obstacle = removal?.withVolumes && by !== "marathon" && removalRefusal(state, by, removal, change);
+  if (obstacle) return err(obstacle);
   if (now.isDryRun) return ok({ deployment, after, removal, copies, interrupted, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;

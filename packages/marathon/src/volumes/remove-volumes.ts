@@ -11,7 +11,7 @@ import type { Refusal } from "../refusal.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { isWithin, parentId } from "../runspec/path-id.ts";
-import type { RootChange } from "../runspec/root.ts";
+import { appsWithin, type RootChange } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
 import { liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
@@ -60,6 +60,22 @@ export function destroyedBy(state: MarathonState, { id, withVolumes }: Removal, 
     const isLeaving = (one: Instance): boolean => !state.root.apps.has(one.appId) || apps[one.appId]?.after === null;
     return isOwn(name) && usersOfVolume(state, name).every(isRemoved) && liveUsersOfVolume(state, name).every(isLeaving);
   });
+}
+
+/** Returns why a caller cannot remove an app or a group with its volumes. The subgroups of a project are other projects. */
+export function removalRefusal(state: MarathonState, caller: Caller, removal: Removal, change: RootChange): Refusal | undefined {
+  const { id } = removal;
+  const volumes = destroyedBy(state, removal, change);
+  const [obstacle] = volumes.flatMap((volume) => deletionRefusal(state, caller, volume) ?? []);
+  const services = appsWithin(state.root, id).filter((app) => parentId(app.id) === id && isComposeService(app));
+  if (obstacle || services.length === 0) return obstacle;
+  const mounted = new Set(services.flatMap(volumeNamesOf));
+  const other = volumes
+    .flatMap(({ name, appId, state }) => (state === "deleting" ? [] : (name ?? appId)))
+    .find((owner) => parentId(owner) !== id && !mounted.has(owner));
+  if (other === undefined) return undefined;
+  const message = `Removing the project ${id} with its volumes would also delete the data of ${parentId(other)}, which is inside it. To keep that data, remove each service of ${id} with its volumes instead. To delete it, first remove ${parentId(other)} with its volumes`;
+  return { kind: "conflict", message };
 }
 
 /** Returns why a caller cannot delete a volume, even if no task uses it. */
