@@ -74,6 +74,8 @@ test("shows a pod's container output, scales the pod and kills one instance", as
   await json(`${cluster.marathonUrl}/v2/pods`, { method: "POST", body });
   await using browser = await openBrowser();
   const { page, errors } = browser;
+  // The log must appear even if its files do not exist at the first read.
+  await page.route("**/files/read?*", (route) => route.fulfill({ status: 404, body: "" }), { times: 4 });
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: /clock/ }).click();
   await run(page, 4);
