@@ -58,16 +58,22 @@ export async function useTerminal(page: Page, appId: string): Promise<void> {
   await page.locator(".xterm-rows").getByText("4200").waitFor();
 }
 
+/** A page follows the log of a task from its launch, which can be before the agent has created the files. */
+const isLogRead = (url: string): boolean => /\/files\/read\?path=[^&]*%2Fstd(out|err)&offset=-1&/.test(url);
+
 async function openPage(executablePath: string, options: BrowserContextOptions | undefined): Promise<OpenPage> {
   const browser = await chromium.launch({ executablePath, args });
   const page = await browser.newPage(options);
   page.setDefaultTimeout(timeoutMs);
   const errors: string[] = [];
   page.on("console", (message) => {
+    // The browser repeats each error response here.
+    if (isLogRead(message.location().url) && message.text().includes("status of 404")) return;
     if (["error", "warning"].includes(message.type())) errors.push(`${message.type()}: ${message.text()}`);
   });
   page.on("pageerror", (error) => errors.push(String(error)));
   page.on("response", (response) => {
+    if (response.status() === 404 && isLogRead(response.url())) return;
     if (response.status() >= 400) errors.push(`${response.status()} ${response.url()}`);
   });
   page.on("requestfailed", (request) => {
