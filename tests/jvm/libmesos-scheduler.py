@@ -1,6 +1,7 @@
 """Runs the command in its argument as one task, with libmesos and the variables of `mesolite framework config`."""
 import os
 import sys
+import time
 
 sys.setdlopenflags(1)  # RTLD_LAZY, because the functions of Subversion are missing.
 import pkg_resources  # Merges the parts of the package "mesos".
@@ -33,3 +34,5 @@ class OneTask(Scheduler):
 credential = mesos_pb2.Credential(principal=os.environ["MESOS_PRINCIPAL"], secret=os.environ["MESOS_SECRET"])
 framework = mesos_pb2.FrameworkInfo(user="", name="libmesos", principal=credential.principal)
 MesosSchedulerDriver(OneTask(), framework, os.environ["MESOS_MASTER"], 1, credential).run()
+# With TLS, run() returns before another thread has sent the teardown, and libmesos has no way to wait for that.
+time.sleep(2)
