@@ -2,9 +2,10 @@
 // Repositories that lose data, hang or refuse deletions, with the installed restic and a current one.
 import { hash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { withRestic } from "../../packages/agent-server/src/volumes/backup/run-restic.ts";
 import { must } from "../../packages/base/src/index.ts";
 import { RepositoryKeeper } from "../../packages/marathon-server/src/backup/repository-keeper.ts";
 import { marathonService } from "../../packages/marathon-server/src/service.ts";
@@ -239,12 +240,21 @@ describe.for(["installed", "0.18.1"])("restic %s", { timeout: 600_000 }, (versio
     expect(await ids()).toHaveLength(2);
   });
 
-  test("a backup ends if the server never responds, or stalls midway", async () => {
+  test("a backup ends if the server never responds, or stalls midway", async ({ signal }) => {
+    const asMaster = (repository) =>
+      runRestic(repository, ["backup", "--quiet", `${dir}/data`], { timeoutMs: 3_600_000, signal });
+    // The agent reads progress reports, which must not count as work. It always prefers the installed restic.
+    const asAgent = (repository) => {
+      const workDir = mkdtempSync(`${dir}/agent-`);
+      const run = { args: ["backup", "--json", "/volumes/data"], volumes: [{ name: "data", path: `${dir}/data` }] };
+      return withRestic(repository, { signal, workDir, scratch: async () => workDir }, (start) => start(run).finished);
+    };
     const attempts = [];
     for (const startServer of Object.values(backupServers)) {
       const { repository } = await open(await startServer(dir));
       const port = /:(\d+)\//.exec(repository.location)?.[1] ?? "";
-      for (let bytesLeft of [0, 100_000]) {
+      for (const [backUp, limit] of [asMaster, asAgent].flatMap((one) => [0, 100_000].map((bytes) => [one, bytes] as const))) {
+        let bytesLeft = limit;
         const relay = createServer((client) => {
           const server = connect(Number(port), "127.0.0.1");
           for (const socket of [client, server]) socket.on("error", () => {});
@@ -254,12 +264,7 @@ describe.for(["installed", "0.18.1"])("restic %s", { timeout: 600_000 }, (versio
         onTestFinished(() => void relay.close());
         await once(relay, "listening");
         const location = repository.location.replace(port, String((relay.address() as AddressInfo).port));
-        attempts.push(
-          runRestic({ ...repository, location }, ["backup", "--json", `${dir}/data`], { timeoutMs: 3_600_000 }).then(
-            () => "saved",
-            String,
-          ),
-        );
+        attempts.push(backUp({ ...repository, location }).then(() => "saved", String));
       }
     }
     const messages = await Promise.all(attempts);
