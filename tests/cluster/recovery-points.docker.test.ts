@@ -147,3 +147,10 @@ step("apply fails if a routed service listens only on loopback, although it is h
   await expectFailure("apply", "/shop/web listens only on 127.0.0.1:8080");
   await run("rollback");
 });
+
+step("the staging copy's data is also spared after both projects have been removed", async () => {
+  await run("remove -r /shop");
+  await expectFailure("remove -r /shop --volumes --yes", "would also delete the data of /shop/staging");
+  await run("remove -r /shop/staging --volumes --yes");
+  await run("remove -r /shop --volumes --yes");
+});

@@ -102,6 +102,18 @@ describe("an expiry", () => {
     expect(counts(applied("pr/copy", { expiresInSeconds: 600 }, c), "pr/copy")).toEqual([1, 3]);
   });
 
+  it("refuses to make a project inside its own permanent, also in a group that exists", () => {
+    const c = applied("pr/copy", { expiresInSeconds: 6_000 }, applied("pr", { expiresInSeconds: 6_000 }));
+    post(c, "groups", { id: "/pr/empty" });
+    for (const release of [releaseOf("pr/copy", { expiresInSeconds: 0 }), releaseOf("pr/empty")])
+      expect(c.http("POST", "/v2/releases", release)).toMatchObject({
+        status: 409,
+        text: expect.stringContaining("/pr expires"),
+      });
+    applied("pr/copy", {}, c);
+    applied("pr/copy", { expiresInSeconds: 0 }, applied("pr", { expiresInSeconds: 0 }, c));
+  });
+
   it("removes the volumes, secrets and variables of its own project only, also after a failover", () => {
     const c = applied("pr-1", { expiresInSeconds: 3_600 }, applied("pr-10"));
     for (const [owner, name] of [

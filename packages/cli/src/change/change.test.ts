@@ -135,3 +135,19 @@ test("with --volumes, deletes what a removed project has left, except what is st
   await remove("/old", { ...options, recursive: true, volumes: true, wait: false });
   expect(requests).toEqual(["DELETE /v2/volumes/aaaa?dryRun=true", "DELETE /v2/volumes/aaaa"]);
 });
+
+const nestedVolumes = [
+  { id: "aaaa", appId: "/shop/db", state: "retained" },
+  { id: "bbbb", appId: "/shop/live/data", name: "/shop/live/data", state: "retained", usedBy: [] },
+];
+
+test.each([{}, { "/v2/groups/shop": { id: "/shop" } }])("--volumes spares what a project inside has left: %j", async (groups) => {
+  const { requests, options } = await marathon({ ...groups, "/v2/volumes": { volumes: nestedVolumes } });
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const removal = { ...options, recursive: true, volumes: true, yes: true, wait: false };
+  await expect(remove("/shop", removal)).rejects.toThrow(/remove -r --volumes \/shop\/live".*volumes delete aaaa"/);
+  expect(requests).toEqual([]);
+  await remove("/shop/live", removal);
+  expect(requests.at(-1)).toBe("DELETE /v2/volumes/bbbb");
+});
