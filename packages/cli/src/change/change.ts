@@ -139,12 +139,16 @@ async function deleteRetained(id: string, options: RemoveOptions): Promise<boole
     ({ appId, name, state }) =>
       state !== "deleting" && !used.has(name) && (appId === id ? name === undefined : options.recursive),
   );
-  if (left.length > 0)
-    await deleteVolumes(
-      left.map((volume) => volume.id),
-      options,
+  const own = left.filter(({ appId }) => appId.lastIndexOf("/") <= id.length).map((volume) => volume.id);
+  // Marathon knows a project by its services, so it cannot tell that the subgroups of a removed one were other projects.
+  const other = left.find((volume) => !own.includes(volume.id))?.appId.replace(/\/[^/]*$/, "");
+  if (other !== undefined)
+    throw new CommandError(
+      `This would also delete the data of ${other}, which is inside ${id}. To delete that data, first run "mesolite remove -r --volumes ${other}"` +
+        (own.length > 0 ? `. To keep it, run "mesolite volumes delete ${own.join(" ")}" instead` : ""),
     );
-  return left.length > 0;
+  if (own.length > 0) await deleteVolumes(own, options);
+  return own.length > 0;
 }
 
 /** Says how to delete the volumes that no app or pod mounts any longer. */

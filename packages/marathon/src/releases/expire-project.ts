@@ -5,7 +5,7 @@ import type { Projects } from "../objections/reviewed-change.ts";
 import { type Caller, forbidden, secretPath } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import { ancestorsOf, isWithin, parentId } from "../runspec/path-id.ts";
-import { removeGroups } from "../runspec/root.ts";
+import { appsWithin, removeGroups } from "../runspec/root.ts";
 import { namedSecrets, routeSecrets } from "../runspec/secret-uses.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import type { Sliced } from "../slices.ts";
@@ -23,9 +23,9 @@ export function expiryRefusal(state: MarathonState, caller: Caller, projects: Pr
     if (refusal) return refusal;
     if (expiresInSeconds && (id === "/" || id === `/${teamRoleOf(state.config, id)}`))
       return { kind: "conflict", message: `${id} is the group of a whole team, and cannot expire. Choose another name with -p` };
-    const isNewAndPermanent = !expiresInSeconds && !state.root.groups.has(id);
-    const preview = isNewAndPermanent ? ancestorsOf(id).find((outer) => state.projects.expiries.get(outer)) : undefined;
-    if (preview)
+    const preview = ancestorsOf(id).find((outer) => state.projects.expiries.get(outer));
+    const isNew = (): boolean => appsWithin(state.root, id).length === 0;
+    if (preview && (expiresInSeconds === undefined ? isNew() : expiresInSeconds === 0))
       return { kind: "conflict", message: `${id} would be deleted when ${preview} expires. Choose another group with --group` };
   }
   return undefined;
