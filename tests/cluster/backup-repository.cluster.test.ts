@@ -108,6 +108,18 @@ test(
   },
 );
 
+const locksIn = (location: string): string[] => readdirSync(`${location}/locks`).filter((name) => name.length === 64);
+
+/** Leaves an exclusive lock of the host m1. */
+async function abandonLock(location: string, passphrase: string): Promise<void> {
+  // This command holds the exclusive lock while it waits for the FIFO.
+  const script = `hostname m1; mkfifo new; RESTIC_PASSWORD=${passphrase} exec restic --no-cache -r . key passwd --new-password-file new`;
+  const holder = start("/usr/bin/unshare", ["--uts", "sh", "-ec", script], { cwd: location });
+  onTestFinished(async () => void (await holder.stop("SIGKILL")));
+  await expect.poll(() => locksIn(location)).toHaveLength(1);
+  await holder.stop("SIGKILL");
+}
+
 test(
   "a new leader removes the lock of one that died during a prune, and no other",
   { ...long, tags: ["slow"] },
@@ -124,13 +136,7 @@ test(
       return new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
     };
     const { location } = await succeed().repository();
-    const locks = (): string[] => readdirSync(`${location}/locks`).filter((name) => name.length === 64);
-    // This command holds the exclusive lock while it waits for the FIFO.
-    const script = `hostname m1; mkfifo new; RESTIC_PASSWORD=p exec restic --no-cache -r ${location} key passwd --new-password-file new`;
-    const holder = start("/usr/bin/unshare", ["--uts", "sh", "-ec", script], { cwd: scratch.path });
-    onTestFinished(async () => void (await holder.stop("SIGKILL")));
-    await expect.poll(locks).toHaveLength(1);
-    await holder.stop("SIGKILL");
+    await abandonLock(location, "p");
 
     vi.useFakeTimers({ toFake: ["performance"] });
     onTestFinished(() => void vi.useRealTimers());
@@ -138,7 +144,7 @@ test(
       vi.advanceTimersByTime(minutes * 60_000);
       await keeper.check();
       await keeper.check();
-      return locks().length;
+      return locksIn(location).length;
     };
     const unrelated = succeed("m2");
     expect([await locksAfter(unrelated, 0), await locksAfter(unrelated, 7)]).toEqual([1, 1]);
@@ -146,6 +152,47 @@ test(
     expect([await locksAfter(keeper, 0), await locksAfter(keeper, 5), await locksAfter(keeper, 2)]).toEqual([1, 1, 0]);
   },
 );
+
+test.for([
+  { rotations: "one rotation", passphrases: "second\nfirst", own: undefined },
+  { rotations: "two rotations, with backup.passphrase", passphrases: "third\nsecond\nfirst", own: "my own" },
+])("a dead leader's lock keeps no backup from being read after $rotations", long, async ({ passphrases, own }, context) => {
+  need(context, "root", "restic");
+  const scratch = scratchDir("repository");
+  onTestFinished(scratch.remove);
+  const location = `${scratch.path}/repository`;
+  const c = cluster(1, { backupRepository: location });
+  const lead = (recovery: string) => {
+    const values: Record<string, string | undefined> = { repository: location, recovery_passphrase: recovery, passphrase: own };
+    const options = { repository: repositorySettings((name) => values[name]), dataDir: scratch.path, log: silentLog };
+    const keeper = new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
+    return { keeper, passphrase: options.repository?.passphrase };
+  };
+  const first = await lead("first").keeper.repository();
+  await runRestic(first, ["backup", "--stdin"], { input: "data" });
+  await abandonLock(location, first.passphrase);
+  c.dispatch({ kind: "backupsChecked", cleaner: "m1" });
+  c.restart();
+
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { keeper, passphrase } = lead(passphrases);
+  const checkAfter = async (minutes: number): Promise<void> => {
+    vi.advanceTimersByTime(minutes * 60_000);
+    await keeper.check();
+    await keeper.check();
+    expect(c.marathon.state.backups.problem).toBeUndefined();
+  };
+  await checkAfter(0);
+  // Agents get this passphrase, so it must not be the operator's.
+  expect(await keeper.repository()).toMatchObject({ passphrase: first.passphrase });
+  expect(await listSnapshots(await keeper.repository())).toHaveLength(1);
+  await checkAfter(7);
+  expect(locksIn(location)).toEqual([]);
+  await checkAfter(1);
+  expect(await keeper.repository()).toMatchObject({ passphrase });
+  expect(await listSnapshots({ ...first, passphrase: must(passphrases.split("\n")[0], "the passphrase") })).toHaveLength(1);
+});
 
 test(
   "a key rotation replaces the repository's keys, and no passphrase restores a stale backup by default",

@@ -105,10 +105,13 @@ describe("an expiry", () => {
   it("refuses to make a project inside its own permanent, also in a group that exists", () => {
     const c = applied("pr/copy", { expiresInSeconds: 6_000 }, applied("pr", { expiresInSeconds: 6_000 }));
     post(c, "groups", { id: "/pr/empty" });
-    for (const release of [releaseOf("pr/copy", { expiresInSeconds: 0 }), releaseOf("pr/empty")])
+    for (const [release, remedy] of [
+      [releaseOf("pr/copy", { expiresInSeconds: 0 }), "First apply /pr with --expires never"],
+      [releaseOf("pr/empty"), "Choose another group"],
+    ] as const)
       expect(c.http("POST", "/v2/releases", release)).toMatchObject({
         status: 409,
-        text: expect.stringContaining("/pr expires"),
+        text: expect.stringContaining(`/pr expires. ${remedy}`),
       });
     applied("pr/copy", {}, c);
     applied("pr/copy", { expiresInSeconds: 0 }, applied("pr", { expiresInSeconds: 0 }, c));
