@@ -25,8 +25,10 @@ export function expiryRefusal(state: MarathonState, caller: Caller, projects: Pr
       return { kind: "conflict", message: `${id} is the group of a whole team, and cannot expire. Choose another name with -p` };
     const preview = ancestorsOf(id).find((outer) => state.projects.expiries.get(outer));
     const isNew = (): boolean => appsWithin(state.root, id).length === 0;
-    if (preview && (expiresInSeconds === undefined ? isNew() : expiresInSeconds === 0))
-      return { kind: "conflict", message: `${id} would be deleted when ${preview} expires. Choose another group with --group` };
+    if (preview && (expiresInSeconds === undefined ? isNew() : expiresInSeconds === 0)) {
+      const remedy = isNew() ? "Choose another group with --group" : `First apply ${preview} with --expires never`;
+      return { kind: "conflict", message: `${id} would be deleted when ${preview} expires. ${remedy}` };
+    }
   }
   return undefined;
 }
