@@ -11,6 +11,7 @@ export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export {
   aboutPruning,
   archiveKeyId,
+  openLockedRepository,
   openRepository,
   pruneAccess,
   pruneProblem,

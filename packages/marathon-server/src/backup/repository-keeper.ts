@@ -10,6 +10,7 @@ import {
   archiveKeyId,
   type DamagedFiles,
   listSnapshots,
+  openLockedRepository,
   openRepository,
   pruneAccess,
   rejectDamage,
@@ -63,6 +64,8 @@ export class RepositoryKeeper {
   /** The earlier recovery passphrases that may still have keys in the repository. */
   #earlier: readonly string[] = [];
   #opened: Promise<BackupRepository> | undefined;
+  /** Whether a lock has kept keys from being added. The next listing tries again. */
+  #lacksKeys = false;
   /** Never rejects. While it is pending, restic may hold the repository's exclusive lock. */
   #cleaning: Promise<void> | undefined;
   /** The backup or restore of images and project files. Never rejects. */
@@ -234,6 +237,12 @@ export class RepositoryKeeper {
     this.#opened ??= openRepository(settings, {
       ...this.#restic,
       mayCreate: state.backups.openedRepository !== settings.location,
+    }).catch(async (error: unknown) => {
+      const isLocked = error instanceof ResticError && error.code === "locked";
+      const opened = isLocked && (await openLockedRepository(settings, this.#restic));
+      if (!opened) throw error;
+      this.#lacksKeys = true;
+      return opened;
     });
     return this.#opened.catch((error: unknown) => {
       this.#opened = undefined;
@@ -242,6 +251,7 @@ export class RepositoryKeeper {
   }
 
   async #list(recorded: number): Promise<void> {
+    if (this.#lacksKeys) [this.#opened, this.#lacksKeys] = [undefined, false];
     const snapshots = await listSnapshots(await this.#open(), this.#restic);
     const backups = await inSlices(volumeBackupsIn(snapshots));
     this.#listed = { atMs: performance.now(), recorded };

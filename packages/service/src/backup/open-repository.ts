@@ -175,6 +175,22 @@ export async function openRepository(settings: RepositorySettings, options: Open
 }
 
 /**
+ * Opens a repository whose exclusive lock keeps `openRepository` from adding the keys of a rotation. A restore and the removal of
+ * an abandoned lock must not wait for those.
+ * @returns the newest of the daemons' passphrases that has a key, if any @throws ResticError
+ */
+export async function openLockedRepository(
+  { location, environment, passphrase: current, earlierPassphrases }: RepositorySettings,
+  { signal }: ResticOptions,
+): Promise<BackupRepository | undefined> {
+  for (const passphrase of [current, ...earlierPassphrases.map((one) => derive(one, "daemons"))]) {
+    const hint = await findKey({ location, environment, passphrase }, signal);
+    if (hint !== undefined) return { location, passphrase, environment: { ...environment, RESTIC_KEY_HINT: hint } };
+  }
+  return undefined;
+}
+
+/**
  * Removes the keys of earlier recovery passphrases, which no running backup or restore may still use.
  * @param repository opened with the current passphrase
  * @param runExclusive runs a restic command that takes the exclusive lock
