@@ -261,8 +261,13 @@ describe("the schedule", () => {
     expect(c.http("GET", "/v2/volumes?app=/db").json.volumes[0].lacksBackup).toBe(true);
     c.restart();
     c.advance(30_000);
+    for (const more of [{}, { problem: "down" }]) {
+      check(c, noonMs + 14 * hourMs, undefined, more);
+      expect(c.http("GET", "/v2/volumes?app=/db").json.volumes[0].isBackupUnknown).toBe(true);
+    }
     expect(check(c, noonMs + 14 * hourMs, [backup(c, "1", noonMs)])).toEqual([]);
     const [volume] = c.http("GET", "/v2/volumes?app=/db").json.volumes;
+    expect(volume.isBackupUnknown).toBeUndefined();
     expect([volume.lastBackupAt, volume.lacksBackup]).toEqual(["2030-06-12T12:00:00.000Z", undefined]);
     for (const more of [{ problem: "down" }, { holdsSchedule: true }])
       expect(check(c, noonMs + 15 * hourMs, undefined, more)).toEqual([]);
