@@ -28,6 +28,7 @@ export const volumeSchema = object(
     lastBackupAt: timestamp("The time of the latest backup.").optional(),
     lastVerifiedAt: timestamp("When a backup last passed a verification.").optional(),
     lacksBackup: boolean("The volume should have a recent backup, and has none.").optional(),
+    isBackupUnknown: boolean("Marathon has not been able to read the backup repository yet, so backups may exist.").optional(),
     operationId: string("The operation that is working on the volume.").optional(),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
     appId: string(

@@ -41,7 +41,7 @@ export function listVolumes(
       sizeText(one),
       one.state,
       one.usedMiB === undefined ? "-" : bytesText(one.usedMiB * 2 ** 20),
-      one.lastBackupAt === undefined ? "none" : agoText(one.lastBackupAt, Date.now()),
+      one.lastBackupAt === undefined ? (one.isBackupUnknown ? "unknown" : "none") : agoText(one.lastBackupAt, Date.now()),
       noteOf(one),
     ]);
     return {
@@ -72,7 +72,7 @@ function noteOf(volume: Volume): string {
     files?.state === "uploaded" && "uploaded files",
     files?.state === "written" && "uploaded files, changed by a task",
     isNearlyFull && ((volume.usedMiB ?? 0) >= (volume.sizeMiB ?? Infinity) ? "full" : "nearly full"),
-    lacksBackup && "no recent backup",
+    lacksBackup && (volume.isBackupUnknown ? "cannot read the backup repository" : "no recent backup"),
     lastVerifiedAt && `verified ${agoText(lastVerifiedAt, Date.now())}`,
   ];
   return notes.filter(Boolean).join("; ");

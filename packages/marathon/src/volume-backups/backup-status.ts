@@ -17,9 +17,10 @@ export function backupStatusOf(
   state: Pick<MarathonState, "root" | "jobs" | "backups" | "config">,
   target: string,
   { uuid, originId = uuid, name, containerPath }: ReservedVolume,
-): Pick<Volume, "lastBackupAt" | "lastVerifiedAt" | "lacksBackup" | "isUnsaved"> {
+): Pick<Volume, "lastBackupAt" | "lastVerifiedAt" | "lacksBackup" | "isBackupUnknown" | "isUnsaved"> {
   const { backups, config } = state;
-  if (config.backupRepository === undefined || (!backups.all && backups.problem === undefined)) return {};
+  if (config.backupRepository === undefined) return {};
+  if (!backups.all && backups.problem === undefined) return { isBackupUnknown: true };
   const last = backups.latest.get(originId);
   const settings = backupSettingsOf(state, { target, containerPath: name === undefined ? containerPath : undefined });
   const lacksBackup = settings && settings.enabled !== false && (!last || isOverdue(backups, backups.timings.get(originId)));
@@ -29,5 +30,6 @@ export function backupStatusOf(
     ...(settings?.enabled === false && { isUnsaved: true }),
     ...(last && { lastBackupAt: timestampOf(last.timeMs) }),
     ...(lacksBackup && { lacksBackup }),
+    ...(!backups.all && !last && { isBackupUnknown: true }),
   };
 }

@@ -103,9 +103,13 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       width: "110px",
       isOptional: true,
       value: ({ lastBackupAt = "" }) => lastBackupAt,
-      cell: ({ lastBackupAt, lastVerifiedAt }) => (
+      cell: ({ lastBackupAt, lastVerifiedAt, isBackupUnknown }) => (
         <>
-          {lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />}
+          {lastBackupAt === undefined ? (
+            volumeMessages[isBackupUnknown ? "unknownBackup" : "noBackup"]
+          ) : (
+            <Ago atMs={Date.parse(lastBackupAt)} />
+          )}
           {lastVerifiedAt !== undefined && (
             <div className="note">
               {volumeMessages.verified} <Ago atMs={Date.parse(lastVerifiedAt)} />

@@ -15,7 +15,7 @@ const tones: Readonly<Record<VolumeState, Tone>> = {
 
 /** The state of a volume, with an explanation if it needs one. */
 export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
-  const { state, retainedAt, isNearlyFull, lacksBackup, isUnsaved, divergence } = volume;
+  const { state, retainedAt, isNearlyFull, lacksBackup, isBackupUnknown, isUnsaved, divergence } = volume;
   const note = noteOf(volume);
   return (
     <>
@@ -37,7 +37,9 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
       )}
       {(lacksBackup ?? isUnsaved) && (
         <div>
-          <StateLabel tone="wait">{isUnsaved ? volumeMessages.unsaved : volumeMessages.noRecentBackup}</StateLabel>
+          <StateLabel tone="wait">
+            {isUnsaved ? volumeMessages.unsaved : volumeMessages[isBackupUnknown ? "unreadBackups" : "noRecentBackup"]}
+          </StateLabel>
         </div>
       )}
       {note !== undefined && <div className="note">{note}</div>}
