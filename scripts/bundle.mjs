@@ -66,9 +66,9 @@ await bundleTypes();
 function requireBuiltins(code) {
   const changed = code.replaceAll(
     /^import (?:\* as )?(\{[^}]*\}|[\w$]+) from ("node:(?:http|tls)");$/gm,
-    (_, names, module) => `const ${names.replaceAll(" as ", ": ")} = __createRequire(import.meta.url)(${module});`,
+    (_, names, module) => `const ${names.replaceAll(" as ", ": ")} = process.getBuiltinModule(${module});`,
   );
-  return changed === code ? null : `import { createRequire as __createRequire } from "node:module";\n${changed}`;
+  return changed === code ? null : changed;
 }
 
 /** V8 keeps the source of every module in memory, with two bytes for each character if one of them is not ASCII. */

@@ -31,7 +31,7 @@ type Translate = (options: Options, project: Project, name: string) => Effects |
 const dispensable: Translate = () => ({});
 
 /** Any other type, such as a plug-in, may restrict access. */
-const translators: ReadonlyMap<string, Translate> = new Map([
+const translators: ReadonlyMap<string, Translate> = new Map<string, Translate>([
   ["ipallowlist", allowList],
   ["ipwhitelist", allowList],
   ["basicauth", basicAuth],

@@ -35,9 +35,9 @@ test("each format reaches a real server, and the URLs stay secret", async () => 
   const smtp = new SMTPServer({
     allowInsecureAuth: true,
     onAuth: ({ username, password }, _session, done) => done(null, password === "KEY/1" ? { user: username } : {}),
-    async onData(stream, { envelope }, done) {
-      mails.push(`${envelope.rcptTo[0].address}\n${await text(stream)}`);
-      done();
+    onData(stream, { envelope }, done) {
+      stream.once("end", () => done());
+      void text(stream).then((body) => mails.push(`${envelope.rcptTo[0].address}\n${body}`));
     },
   }).on("error", () => {});
   onTestFinished(() => smtp.close());

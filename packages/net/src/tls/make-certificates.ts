@@ -42,6 +42,7 @@ import {
   SubjectPublicKeyInfo,
   TBSCertificate,
   Validity,
+  Version,
 } from "@peculiar/asn1-x509";
 
 /** A certificate and its key in PEM format. */
@@ -151,7 +152,7 @@ function make(
   const signerId = idOf(publicInfoOf(createPublicKey(signingKey)));
   const signature = signatureAlgorithmOf(signingKey);
   const tbsCertificate = new TBSCertificate({
-    version: 2, // The value 2 means X.509 version 3.
+    version: Version.v3,
     serialNumber: serialNumber(),
     signature,
     issuer: signer.certificate === undefined ? named(name, unit) : subjectOf(signer.certificate),
