@@ -9,7 +9,7 @@ Release: 1
 Summary: Cluster manager that is compatible with Apache Mesos and Marathon
 License: Apache-2.0
 AutoReqProv: no
-Requires: glibc >= 2.28, libgcc, libstdc++, ca-certificates, conntrack-tools, gzip, iproute, nftables, openssh-clients
+Requires: glibc >= 2.28, libatomic, libgcc, libstdc++, ca-certificates, conntrack-tools, gzip, iproute, nftables, openssh-clients
 Requires: procps-ng, rsync, tar, util-linux, wireguard-tools, /usr/bin/script
 Requires: (java-21-openjdk-headless or java-17-openjdk-headless or java-25-openjdk-headless or java-latest-openjdk-headless)
 Requires(post,preun): coreutils, grep, sed

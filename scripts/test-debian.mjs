@@ -109,7 +109,7 @@ function npmBase({ suite, dockerClient }) {
   const npm = join(execFileSync("npm", ["root", "--global"], { encoding: "utf8" }).trim(), "npm");
   const daemons =
     "apparmor, conntrack, default-jre-headless, docker.io, libslf4j-java, libzookeeper-java, nftables, wireguard-tools";
-  const relations = [daemons, "busybox, curl, e2fsprogs, procps", ...dockerClient].join();
+  const relations = [daemons, "busybox, curl, e2fsprogs, libatomic1, procps", ...dockerClient].join();
   return ensureBase(suite, "npm", [relations, realpathSync(process.execPath), npm], relations + process.version);
 }
 

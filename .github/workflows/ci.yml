@@ -39,7 +39,7 @@ jobs:
           docker run --rm --init --privileged --cgroupns=host --ulimit nofile=1048576 --env CI --env PART \
             --volume /dev:/dev --volume /srv --volume /tmp --volume /var/tmp --volume /var/lib/docker \
             --volume "$PWD:/checkout:ro" --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" \
-            node:20.19.0-bookworm sh -ec '
+            node:26-bookworm sh -ec '
               cp -R /checkout/. /srv; mount --make-rshared /; cd /srv
               [ "$PART" != change ] || exec bash .ci/run
               sh scripts/setup-debian.sh; apt-get install --yes debootstrap python3-torch qemu-system-x86

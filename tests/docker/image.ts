@@ -64,7 +64,8 @@ function writeTree(root: string, recipe: ImageRecipe): void {
   for (const directory of ["/tmp", "/etc", "/dev", "/proc", "/sys", "/run", "/var", ...(recipe.directories ?? [])])
     mkdirSync(root + directory, { recursive: true });
   chmodSync(`${root}/tmp`, 0o1777);
-  for (const file of new Set(recipe.programs.flatMap((program) => [program, ...libraries(program)]))) {
+  // The loader needs its cache to find a library outside the default directories.
+  for (const file of new Set(recipe.programs.flatMap((program) => [program, ...libraries(program), "/etc/ld.so.cache"]))) {
     mkdirSync(dirname(root + file), { recursive: true });
     copyFileSync(realpathSync(file), root + file);
   }

@@ -31,7 +31,7 @@ export async function nodeProblem(use: "server" | "upgrades"): Promise<string | 
     await (use === "server" ? testServer : testUpgrades)({ server, socket, output: () => output });
     return undefined;
   } catch (error) {
-    return `Node.js ${process.versions.node} is not supported, because its HTTP server has changed (${errorMessage(error)}). Use Node.js 24, or a Mesolite package that includes Node.js`;
+    return `Node.js ${process.versions.node} is not supported, because its HTTP server has changed (${errorMessage(error)}). Use Node.js 26, or a Mesolite package that includes Node.js`;
   } finally {
     socket.destroy();
     server.close();
