@@ -1,7 +1,7 @@
 // @module-tag slow
 // Images and project files in a real restic repository.
 import { hash } from "node:crypto";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { Readable } from "node:stream";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
@@ -51,6 +51,17 @@ test("a new master gets the content of an earlier release from the repository", 
   await next.sync("base", "one");
   expect(awaited).toEqual([layers, ["base", "one"], ["one"], []]);
   expect(await next.store.missingBlobs(layers.map(pathOf))).toEqual([pathOf("two")]);
+
+  // A restore must not follow a link out of a snapshot, because agents can write to the repository.
+  const [{ id, tags }] = (await listSnapshots(repository)).toSorted((a, b) => b.timeMs - a.timeMs);
+  const name = hash("sha256", gzipSync("two"));
+  mkdirSync(`${dir}/outside`);
+  writeFileSync(`${dir}/outside/${name}`, gzipSync("two"));
+  symlinkSync(`${dir}/outside`, `${dir}/${name}`);
+  await runRestic(repository, ["backup", "--host=mesolite", ...tags.map((tag) => `--tag=${tag}`), `${dir}/${name}`]);
+  await runRestic(repository, ["forget", id]);
+  await master("third").sync("base", "two");
+  expect(readdirSync(`${dir}/outside`)).toEqual([name]);
 
   rmSync(`${repository.location}/data`, { recursive: true });
   mkdirSync(`${repository.location}/data`);
