@@ -1,5 +1,5 @@
 /** Passes a secret through a whole cluster, and checks that it appears only in the tasks that use it. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { type Dirent, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -59,8 +59,14 @@ const pod = {
 };
 const job = { id: "job", run: { cmd, ...size, env, secrets, volumes } };
 
+/** A recursive `readdirSync` would follow the links to each latest run in Node.js 26. */
+function entriesBelow(directory: string): Dirent[] {
+  const entries = readdirSync(directory, { withFileTypes: true });
+  return entries.flatMap((entry) => (entry.isDirectory() ? [entry, ...entriesBelow(join(directory, entry.name))] : [entry]));
+}
+
 function filesWithValue(): string[] {
-  const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const files = entriesBelow(dir).filter((entry) => entry.isFile());
   const paths = files.map((file) => join(file.parentPath, file.name));
   const forms = [value, Buffer.from(value).toString("base64").slice(0, 20)];
   return paths.filter((path) => existsSync(path) && forms.some((form) => readFileSync(path).includes(form)));
@@ -98,8 +104,7 @@ test("a custom executor gets the secret in its environment", async () => {
   const executor = `${scratch.path}/executor`;
   writeFileSync(executor, '#!/bin/sh\ntest -n "$DB" && echo given\n');
   await json(`${url.marathon}/v2/apps`, { method: "POST", body: { id: "/own", cmd: "x", ...size, env, secrets, executor } });
-  const outputs = () =>
-    readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile() && entry.name === "stdout");
+  const outputs = () => entriesBelow(dir).filter((entry) => entry.isFile() && entry.name === "stdout");
   await eventually("the executor got the secret", () =>
     outputs().some((file) => readFileSync(join(file.parentPath, file.name), "utf8") === "given\n"),
   );
@@ -129,7 +134,7 @@ test("the value is not exposed anywhere else", async () => {
   const files = filesWithValue();
   expect(files).toHaveLength(3);
   expect(files.every((path) => path.includes("/run/secrets-"))).toBe(true);
-  const links = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((entry) => entry.name === "db");
+  const links = entriesBelow(dir).filter((entry) => entry.name === "db");
   expect(links).toHaveLength(3);
   for (const { parentPath } of links) {
     expect((await fetch(`${url.agent}/files/browse?path=${parentPath}`)).status).toBe(200);

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { type BackupRepository, parseBlobPath } from "@mesolite/base";
 import { clusterBackupTag, type RepositoryCheck } from "@mesolite/marathon/volume-backups";
 import {
@@ -148,9 +148,9 @@ export class ContentBackup {
         () => undefined,
         (error: Error) => error,
       );
-      for (const entry of await readdir(target, { recursive: true, withFileTypes: true })) {
-        const [record, file] = [lost.get(entry.name), join(entry.parentPath, entry.name)];
-        if (!record || !entry.isFile()) continue;
+      for await (const file of filesBelow(target)) {
+        const record = lost.get(basename(file));
+        if (!record) continue;
         // Agents can write to the repository, so its content is verified like an upload.
         const data = { [Symbol.asyncIterator]: () => createReadStream(file)[Symbol.asyncIterator]() };
         await this.#store
@@ -198,4 +198,12 @@ function snapshotsOf(snapshots: readonly ResticSnapshot[], tag: string, cluster:
 function keyOf(records: readonly ArtifactRecord[]): string {
   const hashes = records.map(({ sha256 }) => sha256).sort();
   return hash("sha256", hashes.join()).slice(0, 16);
+}
+
+/** A recursive `readdir` would follow symlinks in Node.js 26. */
+async function* filesBelow(directory: string): AsyncGenerator<string> {
+  for (const entry of await readdir(directory, { withFileTypes: true })) {
+    if (entry.isDirectory()) yield* filesBelow(join(directory, entry.name));
+    else if (entry.isFile()) yield join(directory, entry.name);
+  }
 }
