@@ -7,7 +7,7 @@ import { need } from "../../tests/support/needs.ts";
 let cluster: ExampleCluster | undefined;
 afterAll(() => cluster?.close());
 
-const resultOn = (workers: number): string => `Spark 4.1.4 computed 333332833333500000 on ${workers} workers`;
+const resultOn = (workers: number): string => `Spark 4.3.0 computed 333332833333500000 on ${workers} workers`;
 
 test("Spark 4 runs on workers that scale up and down, and that register with a replacement of the master", async (context) => {
   need(context, "jdk", "pip", "netns", "zookeeper", "ufw");

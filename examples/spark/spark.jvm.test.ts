@@ -109,6 +109,7 @@ test("in cluster mode the driver also runs on the cluster", { timeout: 2 * jobMs
     "spark.mesos.driverEnv.SPARK_HOME": sparkHome,
     "spark.mesos.driverEnv.SPARK_LOCAL_IP": "127.0.0.1",
     "spark.mesos.driverEnv.PYSPARK_PYTHON": sparkEnv.PYSPARK_PYTHON,
+    "spark.mesos.driverEnv.JAVA_HOME": sparkEnv.JAVA_HOME,
     "spark.executorEnv.SPARK_HOME": sparkHome,
   };
   const submission = submit(`127.0.0.1:${port}`, settings, ["--deploy-mode", "cluster", primes, "100000"]);

@@ -23,8 +23,12 @@ export function installSpark(example: "spark" | "spark-standalone" = "spark"): v
   renameSync(part, installed);
 }
 
-/** Binds Spark to 127.0.0.1 and selects a Python that tasks can also find. */
-export const sparkEnv = { SPARK_LOCAL_IP: "127.0.0.1", PYSPARK_PYTHON: "/usr/bin/python3" };
+/** Binds Spark to 127.0.0.1 and selects Debian's Python and Java, because Spark 3.5 does not support the latest ones. */
+export const sparkEnv = {
+  SPARK_LOCAL_IP: "127.0.0.1",
+  PYSPARK_PYTHON: "/usr/bin/python3",
+  JAVA_HOME: "/usr/lib/jvm/default-java",
+};
 
 /** A short job finishes before the JVM's optimizations pay off. */
 const quickJvm = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
@@ -33,6 +37,7 @@ const quickJvm = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 const usualSettings = {
   "spark.driver.extraJavaOptions": quickJvm,
   "spark.executor.extraJavaOptions": quickJvm,
+  "spark.executorEnv.JAVA_HOME": sparkEnv.JAVA_HOME,
   "spark.cores.max": "2",
   "spark.executor.cores": "1",
   "spark.executor.memory": "512m",

@@ -12,7 +12,7 @@ exec "$SPARK_HOME/bin/spark-submit" \
   --driver-memory "$((${MARATHON_APP_RESOURCE_MEM%.*} / 2))m" \
   --conf spark.driver.host="$MESOS_CONTAINER_IP" \
   --conf spark.mesos.network.name="$group/default" \
-  --conf spark.executor.uri=artifact:///spark/3.5.6/pyspark.tar \
+  --conf spark.executor.uri=artifact:///spark/3.5.10/pyspark.tar \
   --conf spark.mesos.fetcherCache.enable=true \
   --conf spark.executor.memory=512m \
   --conf spark.hadoop.dfs.client.use.datanode.hostname=true \
