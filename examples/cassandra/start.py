@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 from contextlib import ExitStack, suppress
+from glob import glob
 from pathlib import Path
 
 from check import ADDRESS, CQL_PORT, MEMBER, WAITING, select
@@ -37,6 +38,9 @@ class NotYet(Exception):
 
 
 def main():
+    # Cassandra 5.0 cannot run on Java 24 or later, so it prefers an older one that is installed.
+    older = [*glob("/usr/lib/jvm/*-17*/bin"), *glob("/usr/lib/jvm/*-21*/bin")]
+    env["PATH"] = os.pathsep.join([*older, env["PATH"]])
     if shutil.which("java") is None:
         sys.exit(f"Java is not installed on {env['HOST']}. Install Java 17 on every agent.")
     address = ADDRESS

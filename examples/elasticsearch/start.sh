@@ -7,6 +7,8 @@ fail() {
   exit 1
 }
 
+# OpenSearch 2 cannot run on Java 24 or later, so it prefers an older one that is installed.
+for bin in /usr/lib/jvm/*-21*/bin /usr/lib/jvm/*-17*/bin; do [ ! -x "$bin/java" ] || PATH=$bin:$PATH; done
 command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
 
 domain=$(echo "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
