@@ -10,7 +10,7 @@ import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { installLibmesos, libmesosHome, libmesosPython } from "./libmesos.ts";
 import { compilePuppet } from "./puppet.ts";
-import { installSpark, sparkHome } from "./spark.ts";
+import { installSpark, sparkEnv, sparkHome } from "./spark.ts";
 
 const waitMs = 240_000;
 vi.setConfig({ testTimeout: 4 * waitMs });
@@ -116,7 +116,14 @@ test("Spark, the SDK, mesos-execute and libmesos keep their tasks when the leadi
       `print('TASK_FINISHED', one.map(lambda _: subprocess.call('${command}', shell=True)).collect())`,
     ].join("\n"),
   );
-  const settings = ["cores.max=1", "executor.memory=512m", "ui.enabled=false", "task.maxFailures=1", `driver.host=${laptop.ip}`];
+  const settings = [
+    "cores.max=1",
+    "executor.memory=512m",
+    "ui.enabled=false",
+    "task.maxFailures=1",
+    `driver.host=${laptop.ip}`,
+    `executorEnv.JAVA_HOME=${sparkEnv.JAVA_HOME}`,
+  ];
   const submit = `${shared}/pyspark/bin/spark-submit --master mesos://mesolite --driver-class-path $(mesolite spark-driver)`;
   const sdk = laptop.start("exec node mpi/sdk.mjs");
   const programs = [

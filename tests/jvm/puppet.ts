@@ -20,7 +20,9 @@ export function compilePuppet(jars: Jars, directory: string): string {
     join(import.meta.dirname, `java/${name}.java`),
   );
   const jvm = shortRunJvmOptions.map((option) => `-J${option}`);
-  const javac = spawnSync("javac", [...jvm, "-nowarn", "-cp", mesos, "-d", classes, ...sources], { encoding: "utf8" });
+  const javac = spawnSync("javac", [...jvm, "--release=17", "-nowarn", "-cp", mesos, "-d", classes, ...sources], {
+    encoding: "utf8",
+  });
   if (javac.status !== 0) throw new Error(`javac: ${javac.error?.message ?? javac.stderr}`);
   return [join(repository, "dist/mesolite-driver.jar"), mesos, classes].join(":");
 }
