@@ -39,7 +39,9 @@ property() { echo "<property><name>$1</name><value>$2</value></property>"; }
 # Each Hadoop component has its own file that overrides its defaults.
 for part in hdfs yarn mapred; do cp "$conf/core-site.xml" "$conf/$part-site.xml"; done
 echo "log4j.rootLogger=OFF" > "$conf/log4j.properties"
-java() { command java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$conf:$MESOS_SANDBOX/hadoop/*" "$@"; }
+# Without these options, Java 25 prints warnings about Hadoop before every result.
+quiet="--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
+java() { command java $quiet -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$conf:$MESOS_SANDBOX/hadoop/*" "$@"; }
 
 case $1 in
   fs)
