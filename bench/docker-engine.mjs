@@ -18,7 +18,8 @@ export function importImage(socket, tag, directory, morePrograms = []) {
   for (const program of ["/bin/sh", "/bin/sleep", ...morePrograms]) {
     // `ldd` fails for a statically linked program.
     const libraries = spawnSync("ldd", [program], { encoding: "utf8" }).stdout.match(/\/\S+(?= \(0x)/g) ?? [];
-    for (const file of [program, ...libraries]) {
+    // The loader needs its cache to find a library outside the default directories.
+    for (const file of [program, ...libraries, "/etc/ld.so.cache"]) {
       mkdirSync(dirname(directory + file), { recursive: true });
       copyFileSync(realpathSync(file), directory + file);
     }

@@ -78,6 +78,8 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     }
     await laptop.install();
     const agents = servers.map((name) => machines.byName[name]);
+    // The examples of 0.4.0 use the first Java on the PATH, which must be Debian's.
+    if (options.writtenBy) for (const agent of agents) await agent.run("mount -t tmpfs local /usr/local/bin");
     const { curlMaster, ...daemons } = await (options.isLocal
       ? startOnLaptop(laptop, options)
       : initAndJoin(leader ? [leader, ...agents] : agents, laptop, options));
