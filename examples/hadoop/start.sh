@@ -8,7 +8,7 @@ fail() {
   exit 1
 }
 
-command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
+command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17, 21 or 25 on every agent."
 
 # The group /hadoop has the domain hadoop.mesolite.internal.
 domain=$(dirname "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)

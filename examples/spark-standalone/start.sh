@@ -8,7 +8,7 @@ fail() {
   exit 1
 }
 
-command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
+command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17, 21 or 25 on every agent."
 
 export SPARK_HOME="$PWD/pyspark" SPARK_LOCAL_IP="$MESOS_CONTAINER_IP" SPARK_DAEMON_MEMORY=192m
 # Keep shuffle data in the sandbox, so that it is removed with the task.
