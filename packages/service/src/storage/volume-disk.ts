@@ -2,8 +2,9 @@
  * The XFS file system that `mesolite volume-disk` mounts over an agent's `volumes` directory. The agent mounts it at each start, so
  * it needs no entry in /etc/fstab. The record's step from `copying` to `switching` decides which copy of the volumes counts.
  */
-import { execFile } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { chmod, mkdir, rename, rm, symlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
@@ -28,8 +29,7 @@ export class VolumeDisk {
   /** Where the file system is mounted while it is filled. Only root can enter its parent. */
   readonly staging: string;
   readonly oldCopy: string;
-  /** The command locks this file while no agent may start. */
-  readonly lock: string;
+  readonly #lock: string;
   readonly #record: string;
 
   constructor(workDir: string) {
@@ -38,7 +38,7 @@ export class VolumeDisk {
     this.file = `${this.mountPoint}.xfs`;
     this.staging = `${this.mountPoint}.new/disk`;
     this.oldCopy = `${this.mountPoint}.old`;
-    this.lock = resolve(workDir, "volume-disk.lock");
+    this.#lock = resolve(workDir, "volume-disk.lock");
     this.#record = resolve(workDir, "volume-disk.json");
   }
 
@@ -71,8 +71,13 @@ export class VolumeDisk {
     return existsSync(`${this.mountPoint}/${volumeDiskMark}`);
   }
 
-  /** Completes an interrupted switch, and mounts the disk if it is in use. */
+  /** Completes an interrupted switch, and mounts the disk if it is in use. The agent and the command can do this at once. */
   async mount(warn: (message: string) => void): Promise<void> {
+    const unlock = await this.lock();
+    await this.mountWhileLocked(warn).finally(unlock);
+  }
+
+  async mountWhileLocked(warn: (message: string) => void): Promise<void> {
     const record = this.isMounted() ? undefined : this.read();
     if (!record || record.step === "copying") return;
     if (record.step === "switching") {
@@ -103,9 +108,26 @@ export class VolumeDisk {
     );
   }
 
+  /**
+   * Keeps agents from starting, and other processes from mounting. The lock belongs to the open file, so it ends with this process.
+   * @returns the function that releases it
+   */
+  async lock(): Promise<() => void> {
+    const file = openSync(this.#lock, "w", 0o600);
+    try {
+      const flock = spawn("flock", ["0"], { stdio: [file], env: { PATH: defaultPath } });
+      await once(flock, "exit");
+      if (flock.exitCode !== 0) throw new Error("flock failed");
+    } catch (error) {
+      closeSync(file);
+      throw new Error(`Cannot lock ${this.#lock}: ${errorMessage(error)}`, { cause: error });
+    }
+    return () => closeSync(file);
+  }
+
   /** Resolves when the command has switched to the disk, or has exited. */
   async awaitUnlocked(): Promise<void> {
-    if (existsSync(this.lock)) await runDiskTool("flock", this.lock, "true");
+    if (existsSync(this.#lock)) await runDiskTool("flock", this.#lock, "true");
   }
 }
 

@@ -1,6 +1,5 @@
 /** The work of `mesolite volume-disk`. It runs beside the agent, and writes nothing to the present volumes. */
-import { spawnSync } from "node:child_process";
-import { closeSync, existsSync, openSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { lstat, mkdir, readdir, readFile, realpath, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { bytesText } from "@mesolite/base";
@@ -59,8 +58,7 @@ async function update(
       `The volumes are already in ${record.device ?? disk.file}. To grow it, ${record.device === undefined ? "use --size" : "enlarge the device, and run the command without options"}`,
     );
   const wasMounted = disk.isMounted();
-  const unlock = lock(disk);
-  await disk.mount(host.report).finally(unlock);
+  await disk.mount(host.report);
   const grown = await growDisk(disk, { ...record, step: "done" }, target && "sizeBytes" in target ? target.sizeBytes : undefined);
   // At its start, the agent detects the size, and creates and deletes the volumes that had to wait.
   if (!wasMounted || grown.sizeBytes > record.sizeBytes) await host.restartAgent();
@@ -110,7 +108,7 @@ async function fillAndSwitch(disk: VolumeDisk, record: VolumeDiskRecord, host: V
       async (mirror) => {
         await mirror.catchUp(Infinity);
         await syncVolume(staging, signal);
-        unlock = lock(disk);
+        unlock = await disk.lock();
         host.report("Stopping the tasks");
         await host.stopAgentAndTasks();
         await requireUnused(disk);
@@ -122,7 +120,7 @@ async function fillAndSwitch(disk: VolumeDisk, record: VolumeDiskRecord, host: V
     await writeFile(`${staging}/${volumeDiskMark}`, record.uuid);
     await syncVolume(staging, signal);
     await disk.write({ ...record, step: "switching" });
-    await disk.mount(() => {}); // The first mount has reported the same warning.
+    await disk.mountWhileLocked(() => {}); // The first mount has reported the same warning.
   } finally {
     unlock?.();
   }
@@ -143,13 +141,6 @@ async function requireUnused({ mountPoint }: VolumeDisk): Promise<void> {
     throw new Error(
       `Process ${user} still uses a volume, so the volumes stay where they are. Stop it, and run the command again`,
     );
-}
-
-/** Keeps agents from starting. The lock belongs to the open file, so it ends with this process. */
-function lock(disk: VolumeDisk): () => void {
-  const file = openSync(disk.lock, "w", 0o600);
-  if (spawnSync(requireProgram("flock"), ["0"], { stdio: [file] }).status !== 0) throw new Error(`Cannot lock ${disk.lock}`);
-  return () => closeSync(file);
 }
 
 async function removeStaging({ staging }: VolumeDisk): Promise<void> {
