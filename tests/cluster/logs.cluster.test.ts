@@ -79,8 +79,9 @@ test("prefixes each line with its instance, and applies -n per instance", async 
 });
 
 test("interleaves instances in time order, and selects lines with --since", async () => {
-  // The two instances take turns, so the order of the lines does not depend on the machine's speed.
-  const turn = `until [ -e ${scratch.path}/turn$n ]; do sleep 0.05; done; sleep 0.2; echo line $n; touch ${scratch.path}/turn$((n + 1))`;
+  // The two instances take turns. A line gets its time when it reaches the log, which ends the turn.
+  const print = `echo line $n; until grep -qx "line $n" stdout; do sleep 0.05; done`;
+  const turn = `until [ -e ${scratch.path}/turn$n ]; do sleep 0.05; done; sleep 0.2; ${print}; touch ${scratch.path}/turn$((n + 1))`;
   const cmd = `mkdir ${scratch.path}/first 2>/dev/null && own="1 3 5" || own="2 4 6"; for n in $own; do ${turn}; done; sleep 1000`;
   await deploy({ id: "/turns", instances: 2, cmd });
   await waitForOutput(["ps", "/turns"], /running[^]*running/);

@@ -13,9 +13,10 @@ test("shows the output of all instances in time order, and the output of the las
   const { path, remove } = scratchDir("app-logs");
   context.onTestFinished(remove);
   await using cluster = await startCluster();
-  // The first task crashes. Then the two instances take turns.
+  // The first task crashes. Then the two instances take turns. A line gets its time when it reaches the log, which ends the turn.
   const crash = `mkdir ${path}/crashed 2>/dev/null && { printf 'no database' >&2; exit 3; }`;
-  const turn = `until [ -e ${path}/turn$n ]; do sleep 0.05; done; sleep 0.2; echo line $n; touch ${path}/turn$((n + 1))`;
+  const print = `echo line $n; until grep -qx "line $n" stdout; do sleep 0.05; done`;
+  const turn = `until [ -e ${path}/turn$n ]; do sleep 0.05; done; sleep 0.2; ${print}; touch ${path}/turn$((n + 1))`;
   const own = `mkdir ${path}/turn1 2>/dev/null && own="1 3" || own="2 4"`;
   const cmd = `${crash}; ${own}; for n in $own; do ${turn}; done; sleep 1000`;
   await json(`${cluster.marathonUrl}/v2/apps`, { method: "POST", body: { id: "/web", cmd, instances: 2, cpus: 0.01, mem: 16 } });
