@@ -49,6 +49,19 @@ test.each(daemons)(
   },
 );
 
+test("a daemon reports a file that it has not closed, and keeps running", async () => {
+  const leak = `data:text/javascript,${encodeURIComponent(`
+    import { open } from "node:fs/promises";
+    process.on("SIGUSR2", () => open("/dev/null").then(() => void setImmediate(gc)));`)}`;
+  const program = start("mesos-master", master, { env: { NODE_OPTIONS: `--expose-gc --import=${leak}` } });
+  running.push(program);
+  await program.waitForOutput("leads at");
+  program.child.kill("SIGUSR2");
+  await program.waitForOutput("garbage collection");
+  program.child.kill("SIGTERM");
+  expect(await program.exited()).toBe(0);
+});
+
 test("pidof, pgrep and ps find a daemon", async (context) => {
   need(context, "procps");
   const program = start("mesos-master", master);
