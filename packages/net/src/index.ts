@@ -40,6 +40,7 @@ export * from "./http/write-chunks.ts";
 export * from "./libprocess/libprocess-node.ts";
 export * from "./libprocess/node-options.ts";
 export * from "./listen-fault.ts";
+export * from "./pipe-streams.ts";
 export { bareHost, hostAndPortOf } from "./host-and-port.ts";
 export { dialOutward, dialWithGateways } from "./routes/client-routes.ts";
 export type { CallOutcome, ContentKind } from "./scheduler/api-connection.ts";

@@ -1,8 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { pipeline } from "node:stream";
 import { basicAuthorization, type Credential } from "@mesolite/http-api";
-import { fetchText, hostAndPortOf } from "@mesolite/net";
+import { fetchText, hostAndPortOf, pipeStreams } from "@mesolite/net";
 
 const connectTimeoutMs = 2_000;
 const keepAliveMs = 10_000;
@@ -36,7 +35,7 @@ export class WebUiRelay {
           },
         ).catch(() => {});
         this.#lastWorking = url;
-        return void pipeline(client, marathon, client, () => marathon.destroy());
+        return pipeStreams([client, marathon, client], () => marathon.destroy());
       } catch {
         marathon.destroy();
       }

@@ -1,9 +1,17 @@
 import type { IncomingMessage } from "node:http";
-import { PassThrough, pipeline } from "node:stream";
+import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
 import { type Caller, contentOrderOf, errorResponseOf, type MarathonState } from "@mesolite/marathon";
-import { allowEndlessBody, type HttpRequest, type HttpResponse, readResponseText, responseSignal, taken } from "@mesolite/net";
+import {
+  allowEndlessBody,
+  type HttpRequest,
+  type HttpResponse,
+  pipeStreams,
+  readResponseText,
+  responseSignal,
+  taken,
+} from "@mesolite/net";
 import { errorResponse } from "../http/error-response.ts";
 import type { TransferDriver } from "./transfer-driver.ts";
 
@@ -88,7 +96,7 @@ async function forward(
       : ["application/x-tar", 'attachment; filename="volume.tar"'];
   response.writeHead(200, { "Content-Type": type, "Content-Disposition": disposition }).flushHeaders();
   // If either side closes early, the other is closed too, so a truncated file never looks complete.
-  pipeline(message, response, () => {});
+  pipeStreams([message, response]);
   return taken;
 }
 

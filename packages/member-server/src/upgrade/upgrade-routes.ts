@@ -1,6 +1,5 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { pipeline } from "node:stream";
 import { maxPackageBytes, type UpgradePackage, type UpgradePlan, upgradeRequestSchema } from "@mesolite/api";
 import {
   cancelUpgrade,
@@ -11,7 +10,7 @@ import {
   upgradeOf,
   upgradeVersion,
 } from "@mesolite/membership";
-import { allowEndlessBody, jsonResponse, taken } from "@mesolite/net";
+import { allowEndlessBody, jsonResponse, pipeStreams, taken } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
@@ -49,7 +48,7 @@ export const upgradeRoutes = {
     const stats = await stat(path).catch(() => undefined);
     if (!stats) throw new ClusterError("notFound", "This master does not have the package");
     response.writeHead(200, { "Content-Type": "application/octet-stream", "Content-Length": stats.size });
-    pipeline(createReadStream(path), response, () => {});
+    pipeStreams([createReadStream(path), response]);
     return taken;
   },
   async startUpgrade(request, { principal: by }, context) {

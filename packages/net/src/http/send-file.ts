@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { pipeline } from "node:stream";
+import { pipeStreams } from "../pipe-streams.ts";
 import { taken } from "./http-response.ts";
 import type { HttpRequest } from "./http-app.ts";
 import { closeWhenStalled } from "./stalled-client.ts";
@@ -33,8 +33,6 @@ export async function sendFile(
   stream.once("end", () => {
     if (stream.bytesRead < size) response.destroy();
   });
-  pipeline(stream, response, (error) => {
-    if (error) response.destroy();
-  });
+  pipeStreams([stream, response]);
   return taken;
 }

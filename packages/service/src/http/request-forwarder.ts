@@ -1,7 +1,7 @@
 /** Forwards a request to another daemon. The caller chooses the headers in both directions, and so decides about credentials. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
-import { pipeline, Readable } from "node:stream";
-import { isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
+import { Readable } from "node:stream";
+import { isTlsProblem, pipeStreams, type Tls, undiciConnection } from "@mesolite/net";
 import type { Pool } from "@mesolite/net/undici-pool";
 import type { Dispatcher } from "undici";
 
@@ -98,7 +98,7 @@ export function relayResponse(
     discardResponse(upstream);
     throw error;
   }
-  pipeline(upstream.body, response, () => {});
+  pipeStreams([upstream.body, response]);
 }
 
 export function discardResponse({ body }: Dispatcher.ResponseData): void {

@@ -16,10 +16,16 @@ export function logUncaughtErrors(
   advice = restartAdvice,
 ): void {
   process.on("uncaughtException", (error: unknown) => {
+    if (isLeakedFile(error)) return log.error(`${program} has left a file open, which is a bug: ${error.message}`);
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const reason = `${program} crashed while ${busyWith()}: ${message.split("\n")[0]}`;
     log.error("Uncaught exception", error instanceof Error ? { stack: error.stack } : {});
     log.error(`${reason}. ${advice}`);
     exit(reason);
   });
+}
+
+/** Node.js has already closed the file, and no code was interrupted, so the daemon can go on. Older versions only warn. */
+function isLeakedFile(error: unknown): error is Error {
+  return error instanceof Error && error.message.startsWith("A FileHandle object was closed during garbage collection");
 }

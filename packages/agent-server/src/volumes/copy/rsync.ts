@@ -1,5 +1,6 @@
 import { createReadStream } from "node:fs";
-import { type Duplex, pipeline, type Readable, type Writable } from "node:stream";
+import type { Duplex, Readable, Writable } from "node:stream";
+import { pipeStreams } from "@mesolite/net";
 import { requireProgram, runConfined, volumeMount, volumeName } from "../run-confined.ts";
 import { exitError, isDiskFull } from "../volume-scripts.ts";
 import type { CopySource } from "./copy-source.ts";
@@ -57,7 +58,7 @@ export async function runRsync({ source, path, args, filesFrom, isFinal, signal,
       forward(child.stdio[3] as Duplex, tunnel);
     }
     const listError = new Promise<Error | null>((resolve) =>
-      filesFrom === undefined ? resolve(null) : pipeline(createReadStream(filesFrom), child.stdin, resolve),
+      filesFrom === undefined ? resolve(null) : pipeStreams([createReadStream(filesFrom), child.stdin], resolve),
     );
     let hasCopiedFiles = false;
     child.stdout.setEncoding("latin1").on("data", (text: string) => {
