@@ -1,5 +1,5 @@
 /** Tests a Docker Engine crash under a running agent, and containers that an operator has renamed. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Exit } from "@mesolite/base";
@@ -22,11 +22,14 @@ test("after an engine crash, containers keep running, their output is complete a
     await containerizer.recover([]);
     const exits = new Map<string, Exit>();
     containerizer.onExit(({ containerId, exit }) => exits.set(containerId, exit));
-    const counter = world.command("i=0; while [ $i -lt 300 ]; do echo $i; i=$((i+1)); sleep 0.01; done; exit 6");
+    // An exit before the engine has returned may count as an interruption, so the counter waits for the restart.
+    const count = "i=0; while [ $i -lt 300 ]; do echo $i; i=$((i+1)); sleep 0.01; done";
+    const counter = world.command(`${count}; until [ -e /mnt/mesos/sandbox/restarted ]; do sleep 0.05; done; exit 6`);
     const brief = world.command("sleep 0.7; exit 5");
     for (const spec of [counter, brief]) expect((await containerizer.launch(spec, 1)).kind).toBe("started");
     await sleep(500);
     await engine.crash();
+    writeFileSync(`${counter.sandboxDir}/restarted`, "");
     for (let waitedMs = 0; exits.size < 2 && waitedMs < 20_000; waitedMs += 50) await sleep(50);
     expect(exits.get(counter.containerId)).toEqual({ kind: "exited", code: 6 });
     expect(exits.get(brief.containerId)?.kind).toBe("exited");
