@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { constants, createSecureServer, createServer } from "node:http2";
 import { text } from "node:stream/consumers";
 import { Client, credentials, Metadata, Server, ServerCredentials, status } from "@grpc/grpc-js";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import {
   ca,
   certificate,
@@ -53,6 +53,15 @@ function grpcClient({ proxy }, isTls, host = "shop.test") {
     return Object.assign(call, { result: new Promise((resolve) => call.on("status", resolve)) });
   };
 }
+
+// Node.js warns once in each process, so this test comes first.
+test("a request to an HTTP/2 instance causes no deprecation warning", async () => {
+  const warnings = vi.spyOn(process, "emitWarning");
+  onTestFinished(() => warnings.mockRestore());
+  const { lab } = await http2Lab((stream) => (stream.respond(), stream.end("ok")));
+  expect((await lab.send("/")).body).toBe("ok");
+  expect(warnings.mock.calls).toEqual([]);
+});
 
 test.for([true, false])("a gRPC client streams in both directions by host name (TLS: %s)", async (isTls) => {
   const trailers = new Metadata();
