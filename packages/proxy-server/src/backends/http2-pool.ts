@@ -42,7 +42,7 @@ export class BackendStream {
   request(headers: OutgoingHttpHeaders, endStream: boolean): ClientHttp2Stream {
     this.pooled.requests++;
     // Node.js adds the missing options to a copy, which would create new hidden classes for each request.
-    const options = { endStream, weight: undefined, parent: 0, exclusive: false, silent: false };
+    const options = { endStream, parent: 0, exclusive: false, silent: false };
     return (this.stream = this.pooled.session!.request(headers, options));
   }
 

@@ -51,10 +51,11 @@ export class WatchReporter {
     while (!signal.aborted) {
       const { ports, failedRequests, ...report } = this.#progress();
       const busyCount = report.busyEndpoints.length;
+      const dueInMs = sentAtMs + watchProtocol.reportIntervalMs - performance.now();
       // Between two calls of `reportNow`, the list can only shrink, so its length shows whether it has changed.
-      this.#isDue ||= busyCount !== sentBusyCount || performance.now() - sentAtMs >= watchProtocol.reportIntervalMs;
+      this.#isDue ||= busyCount !== sentBusyCount || dueInMs <= 0;
       if (!this.#isDue) {
-        await this.#pause(busyCount > 0 ? busyPollIntervalMs : sentAtMs + watchProtocol.reportIntervalMs - performance.now());
+        await this.#pause(busyCount > 0 ? busyPollIntervalMs : dueInMs);
         continue;
       }
       this.#isDue = false;
