@@ -16,16 +16,19 @@ afterAll(async () => {
   scratch.remove();
 });
 
-test.each(["4aea914", "3a85261", "4ebc1bbc", "c00fe828"])("responses have all fields of release %s", async (release) => {
-  const recorded = readFileSync(new URL(`${release}.txt`, import.meta.url), "utf8").trimEnd();
-  const requests = recorded.split(/\n(?!\t)/).map((block) => block.split("\n\t"));
-  expect(requests.length).toBeGreaterThan(50);
-  // Some fields appear only after a task has started or failed, or while an offer is declined.
-  let missing = requests.flatMap(([request, ...fields]) => fields.map((field) => [request, field]));
-  const stillMissing = async () => {
-    const now = await scenario.sample();
-    missing = missing.filter(([request, field]) => !now[request].includes(field));
-    return missing.map((entry) => entry.join(": "));
-  };
-  await expect.poll(stillMissing, { interval: 1_000 }).toEqual([]);
-});
+test.each(["4aea914", "3a85261", "4ebc1bbc", "c00fe828", "6dfa721d8"])(
+  "responses have all fields of release %s",
+  async (release) => {
+    const recorded = readFileSync(new URL(`${release}.txt`, import.meta.url), "utf8").trimEnd();
+    const requests = recorded.split(/\n(?!\t)/).map((block) => block.split("\n\t"));
+    expect(requests.length).toBeGreaterThan(50);
+    // Some fields appear only after a task has started or failed, or while an offer is declined.
+    let missing = requests.flatMap(([request, ...fields]) => fields.map((field) => [request, field]));
+    const stillMissing = async () => {
+      const now = await scenario.sample();
+      missing = missing.filter(([request, field]) => !now[request].includes(field));
+      return missing.map((entry) => entry.join(": "));
+    };
+    await expect.poll(stillMissing, { interval: 1_000 }).toEqual([]);
+  },
+);

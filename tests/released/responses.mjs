@@ -9,6 +9,12 @@ const small = { cpus: 0.1, mem: 32 };
 const sleeper = { ...small, cmd: "sleep 600" };
 const check = { protocol: "COMMAND", command: { value: "true" }, intervalSeconds: 2, timeoutSeconds: 1 };
 const volume = { containerPath: "data", mode: "RW", persistent: { size: 8 } };
+const named = { containerPath: "files", mode: "RW", named: { name: "files" } };
+const service = { ...sleeper, labels: { MESOLITE_COMPOSE_SERVICE: "web" }, container: { type: "MESOS", volumes: [named] } };
+const project = (id, cpus = 0.1) => ({
+  definitions: [{ id, apps: [{ id: "web", ...service, cpus }] }],
+  secrets: { [`${id}/key`]: { value: "x" } },
+});
 const container = { name: "main", resources: small, exec: { command: { shell: "sleep 600" } } };
 
 /** Each request is `[daemon, method, path, body, name]`. The name distinguishes requests to the same path. */
@@ -30,6 +36,13 @@ const changes = [
   ["marathon", "POST", "/v1/jobs/quick/schedules", { id: "yearly", cron: "0 0 29 2 *" }],
   ["marathon", "POST", "/v1/jobs/quick/runs", {}],
   ["marathon", "POST", "/v1/jobs/waiting/runs", {}],
+  ["marathon", "POST", "/v1/runs", { id: "once", run: { ...sleeper, cpus: 0.2 } }],
+  ["marathon", "POST", "/v2/variables/blog", { set: { TITLE: "News" } }],
+  ["marathon", "POST", "/v2/releases?dryRun=true", project("blog")],
+  ["marathon", "POST", "/v2/releases", project("blog")],
+  ["marathon", "POST", "/v2/releases", project("wiki", 1000), "too large"],
+  ["marathon", "POST", "/v2/projects/wiki/stop?force=true"],
+  ["marathon", "POST", "/v2/projects::convert", { name: "pasted", text: "services: { web: { build: . } }" }],
   ["master", "PUT", "/weights", [{ role: "batch", weight: 2 }]],
 ];
 
@@ -44,7 +57,9 @@ const reads = [
     /v2/apps/picky/explain /v2/apps/first/a/explain /v2/tasks /v2/groups /v2/groups/shop /v2/groups/versions /v2/deployments
     /v2/deployments?embed=waitsFor /v2/queue /v2/queue?embed=lastUnusedOffers /v2/pods /v2/pods/::status /v2/pods/pod::versions
     /v2/secrets /v1/jobs?embed=activeRuns&embed=schedules&embed=history&embed=historySummary /v1/jobs/quick/schedules
-    /v1/jobs/waiting/runs /v1/jobs/waiting/explain /v1/jobs/quick/explain /v1/queue`,
+    /v1/jobs/waiting/runs /v1/jobs/waiting/explain /v1/jobs/quick/explain /v1/queue /v1/runs /v2/projects /v2/releases/blog
+    /v2/variables/blog?values=true /v2/volumes /v2/volume-operations /v2/kept-images /v2/images /v2/artifacts /v2/apps::summary /v2/notices
+    /v2/history /v2/services /v2/networks /v2/certificates /v2/usage/history?appId=/shop/web /v2/logs?app=/crash`,
   ),
   ...get(
     "master",
@@ -88,7 +103,7 @@ export async function startScenario(checkout, dir, [master, agent, marathon]) {
       ...(body && { body: JSON.stringify(body) }),
     });
     const text = await response.text();
-    const documents = path === "/cluster" ? text.split("\n") : [text]; // One JSON object on each line.
+    const documents = /^\/(cluster|v2\/logs)\b/.test(path) ? text.split("\n") : [text]; // One JSON object on each line.
     const fields = documents.flatMap((one) => (/^[[{]/.test(one) ? fieldsOf(JSON.parse(one)) : []));
     return [[daemon, method, path, name].join(" ").trim(), [`status ${response.status}`, ...new Set(fields)]];
   };
