@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
+import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -7,7 +8,7 @@ import { text } from "node:stream/consumers";
 import { listenHttp } from "@mesolite/net";
 import { silentLog } from "@mesolite/runtime";
 import { SecretBox } from "@mesolite/service";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { LocalReplica } from "./local-replica.ts";
 import { type PeerIdentity, RemoteReplica, servePeer } from "./peer-protocol.ts";
 
@@ -47,4 +48,20 @@ test("rejects another key, and does not count a Marathon as its own peer", async
   const self = connect(own);
   await expect(self.inventory()).rejects.toThrow("itself");
   expect(self.isSelf).toBe(true);
+});
+
+test("closes the file of a download whose client has already disconnected", async () => {
+  const data = Readable.from(["content"]);
+  const abandoned = await listenHttp({
+    host: "127.0.0.1",
+    port: 0,
+    listener: (request, response) => {
+      const read = () => once(response.destroy(), "close").then(() => data);
+      void servePeer({ read } as unknown as LocalReplica, own, request, response);
+    },
+  });
+  onTestFinished(() => abandoned.close());
+  const remote = new RemoteReplica(`http://127.0.0.1:${abandoned.port}`, { ...own, id: "leader" }, new AbortController().signal);
+  await remote.read(hash("sha256", "content")).catch(() => {});
+  await expect.poll(() => data.destroyed).toBe(true);
 });

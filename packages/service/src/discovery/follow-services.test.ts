@@ -146,6 +146,16 @@ describe("followServices", () => {
     expect(restarted.follower.frameworkId).toBe("marathon-framework");
   });
 
+  it("reads a cache file whose texts have Unicode line separators", async () => {
+    const cacheFile = cachePath();
+    const { feed, follower } = await connected([web, fakeService("/a\u2028b\u2029c")], { cacheFile });
+    await follower.stop();
+    await feed.close();
+    const restarted = follow(feed, { cacheFile });
+    await poll(() => restarted.changes.length + restarted.logged.filter((line) => line.includes("cached")).length).not.toBe(0);
+    expect(restarted.follower.services).toEqual(follower.services);
+  });
+
   it("opens the cache file of a release that had only TCP listeners", async () => {
     const cacheFile = cachePath();
     const definition =
