@@ -5,6 +5,7 @@ import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { dts } from "rolldown-plugin-dts";
+import { filesBelow } from "./files-below.mjs";
 import { root } from "./prepare.mjs";
 import { thirdPartyLicenses } from "./third-party-licenses.mjs";
 
@@ -84,9 +85,7 @@ function escapeNonAscii(_options, bundle) {
 /** Maps each entry point in dist/ to its source file. */
 function entries() {
   const programs = readdirSync(join(root, "bin")).filter((name) => existsSync(join(root, `packages/cli/src/${name}.ts`)));
-  const started = readdirSync(join(root, "packages"), { recursive: true }).filter((path) =>
-    /^[^/]+\/src\/.*-program\.ts$/.test(path),
-  );
+  const started = filesBelow(join(root, "packages")).filter((path) => /^[^/]+\/src\/.*-program\.ts$/.test(path));
   return {
     ...Object.fromEntries(programs.map((name) => [name, `packages/cli/src/${name}.ts`])),
     sdk: "packages/sdk/src/index.ts",

@@ -1,10 +1,11 @@
 // Builds dist/mesolite-driver.jar, the scheduler and executor drivers for JVM frameworks, if a JDK is installed. Nothing else
 // needs a JDK; without the jar, `mesolite spark-driver` reports what is missing.
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { filesBelow } from "./files-below.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const sources = join(root, "integrations/jvm/src");
@@ -48,7 +49,7 @@ function java(name, args) {
 }
 
 function javaFiles(directory) {
-  return readdirSync(directory, { recursive: true })
+  return filesBelow(directory)
     .filter((path) => path.endsWith(".java"))
     .map((path) => join(directory, path));
 }

@@ -4,6 +4,7 @@
 // Usage: node scripts/node-internals.mjs [REPOSITORY]
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { filesBelow } from "./files-below.mjs";
 import { root as thisRepository } from "./prepare.mjs";
 
 const root = process.argv[2] ?? thisRepository;
@@ -28,7 +29,7 @@ const strings = [
 
 const problems = readdirSync(join(root, "packages"))
   .map((name) => `packages/${name}/src`)
-  .flatMap((src) => readdirSync(join(root, src), { recursive: true }).map((file) => `${src}/${file}`))
+  .flatMap((src) => filesBelow(join(root, src)).map((file) => `${src}/${file}`))
   .filter((file) => file.endsWith(".ts") && !file.endsWith(".test.ts") && file !== home)
   .flatMap(check);
 for (const problem of problems) console.error(problem);

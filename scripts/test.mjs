@@ -8,9 +8,10 @@
 //   npm test -- --no-sim     leave out the simulations
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { constants, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
+import { filesBelow } from "./files-below.mjs";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 
 checkNode();
@@ -93,7 +94,7 @@ function prepareMachine() {
 /** Vitest would load a file even if it then skips all its tests. */
 function testFilesWith(pattern) {
   return ["packages", "tests"]
-    .flatMap((directory) => readdirSync(join(root, directory), { recursive: true }).map((path) => join(directory, path)))
+    .flatMap((directory) => filesBelow(join(root, directory)).map((path) => join(directory, path)))
     .filter((path) => path.endsWith(".test.ts") && pattern.test(readFileSync(join(root, path), "utf8")));
 }
 

@@ -1,3 +1,4 @@
+// oxlint-disable-next-line no-restricted-imports -- This is its replacement.
 import { pipeline, type Readable, type Writable } from "node:stream";
 
 /**

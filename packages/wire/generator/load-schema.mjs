@@ -1,16 +1,16 @@
 // Reads proto/**/*.proto into the plain data that the emitters work on.
-import { readFileSync, readdirSync } from "node:fs";
-import { join, relative, sep } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import protobuf from "protobufjs";
+import { filesBelow } from "../../../scripts/files-below.mjs";
 import { moduleOf, namespaceOf, renamed } from "./layout.mjs";
 
 const { Enum, MapField, Root, Type } = protobuf;
 
 /** Returns the sorted paths of all schema files under `directory`, with forward slashes. */
 export function schemaFiles(directory) {
-  return readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith(".proto"))
-    .map((entry) => relative(directory, join(entry.parentPath, entry.name)).split(sep).join("/"))
+  return filesBelow(directory)
+    .filter((path) => path.endsWith(".proto"))
     .sort((a, b) => (a < b ? -1 : 1));
 }
 

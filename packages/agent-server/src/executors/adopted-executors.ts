@@ -4,10 +4,10 @@
  */
 import type { RequestListener } from "node:http";
 import { connect, createServer, type Socket } from "node:net";
-import { pipeline } from "node:stream";
 import type { AgentState, ExecutorRecord } from "@mesolite/agent";
 import { isLoopback } from "@mesolite/base";
 import { type ApiRequest, decodeBody, type ExecutorIdentity } from "@mesolite/http-api";
+import { pipeStreams } from "@mesolite/net";
 import type { AdoptionMark } from "@mesolite/service/adoption-mark";
 import { executor } from "@mesolite/wire";
 import { executorApi } from "./executor-socket.ts";
@@ -66,7 +66,7 @@ export class AdoptedExecutors {
     const forward = (socket: Socket): void => {
       if (this.#runningAt(socket).length === 0) return void socket.destroy();
       sockets.add(socket);
-      pipeline(socket, connect({ host, port, noDelay: true }), socket, () => sockets.delete(socket));
+      pipeStreams([socket, connect({ host, port, noDelay: true }), socket], () => sockets.delete(socket));
     };
     const servers = [...previous].flatMap((endpoint) => {
       if (!URL.canParse(`tcp://${endpoint}`)) return [];

@@ -1,5 +1,6 @@
 /** Reads the passphrase of a backup from --passphrase-file, MESOLITE_BACKUP_PASSPHRASE or the terminal, in that order. */
 import { readFile } from "node:fs/promises";
+// oxlint-disable-next-line no-restricted-imports -- It reads what the user types at a prompt.
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { minPassphraseLength } from "@mesolite/api";

@@ -3,6 +3,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+// oxlint-disable-next-line no-restricted-imports -- It reads what the user types at a prompt.
 import { createInterface } from "node:readline";
 import type { ClusterClient } from "@mesolite/client";
 import type { Login } from "../cluster/credentials.ts";

@@ -1,5 +1,6 @@
 /** Distinguishes an image that was built on this computer from a registry's image. */
 import { posix } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { PassThrough, pipeline, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { readTar } from "@mesolite/net/archive";

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { closeSync, read, write } from "node:fs";
 import { posix } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline, Readable, type Transform } from "node:stream";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";

@@ -1,6 +1,7 @@
 /** Copies an image from the local engine to the cluster. The first step changes nothing there, and already gives the image's ID. */
 import { createHash } from "node:crypto";
 import { tmpdir } from "node:os";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { PassThrough, pipeline, Transform } from "node:stream";
 import { artifactRoute } from "@mesolite/api";
 import { bytesText, type ImageTarget, layerPath, storedImageId, storedImageText } from "@mesolite/base";

@@ -1,6 +1,7 @@
 /** Runs `init`, `join` and `member`. */
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- It reads what the user types at a prompt.
 import { createInterface } from "node:readline/promises";
 import { services } from "@mesolite/cluster/services";
 import {

@@ -1,3 +1,4 @@
+// oxlint-disable-next-line no-restricted-imports -- It reads what the user types at a prompt.
 import { createInterface } from "node:readline/promises";
 import { setImmediate } from "node:timers/promises";
 

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { createWriteStream, rmSync, statSync } from "node:fs";
 import { lstat } from "node:fs/promises";
 import { dirname, join } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline } from "node:stream/promises";
 import { replaceFile } from "@mesolite/runtime/replace-file";
 import { print } from "./print.ts";

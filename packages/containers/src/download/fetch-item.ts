@@ -2,6 +2,7 @@
 import { constants, createReadStream, type Stats } from "node:fs";
 import { chmod, copyFile, mkdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline } from "node:stream/promises";
 import { download, type DownloadOptions } from "./download.ts";
 import type { FetchItem } from "./fetch-protocol.ts";

@@ -1,6 +1,7 @@
 /** Unpacks an archive into the working directory. The format is detected from the content, not the file name. */
 import { createReadStream, createWriteStream } from "node:fs";
 import { mkdtemp, open, readdir, rm } from "node:fs/promises";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { archiveKind, headLength } from "./archive-kind.ts";

@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { onLines } from "@mesolite/runtime/read-lines";
 import { kernelCgroupFiles, pidsBelow } from "../cgroup/cgroups.ts";
 import { Engine, EngineError, type InspectResponse } from "../docker/engine.ts";
 import { membersOf } from "../process/container-processes.ts";
@@ -18,9 +18,8 @@ const maxAttempts = 600;
 // A service manager may send these to all processes of the agent.
 for (const signal of ["SIGTERM", "SIGHUP", "SIGINT"]) process.on(signal, () => {});
 process.stdout.on("error", () => {});
-const input = createInterface({ input: process.stdin });
-const closed = once(input, "close").catch(() => {});
-input.once("line", (line) => void watch(JSON.parse(line) as WatchedPause));
+const closed = once(process.stdin, "end").catch(() => {});
+onLines(process.stdin, (line) => void watch(JSON.parse(line) as WatchedPause));
 process.stdout.write("started\n");
 
 async function watch({ targets, limitMs, readerPid }: WatchedPause): Promise<void> {

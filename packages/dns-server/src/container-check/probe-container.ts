@@ -1,9 +1,9 @@
 /** A process in its own network namespace on a bridge. To the machine's firewall it is a container, but it needs no image. */
 import { spawn } from "node:child_process";
-import { createInterface } from "node:readline";
 import { type AddressLease, formatIpv4, oneLine, parseIpv4 } from "@mesolite/base";
 import { runTool, toolEnv } from "@mesolite/host-network";
 import type { Protocol } from "@mesolite/host-network/vips";
+import { readLines } from "@mesolite/runtime/read-lines";
 
 export interface Bridge {
   readonly device: string;
@@ -65,7 +65,7 @@ export async function withProbeContainer<T>(bridge: Bridge, use: (container: Pro
   child.stderr.on("data", (chunk: Buffer) => (failure ||= chunk.toString()));
   child.stdin.on("error", () => {});
   const closed = new Promise((resolve) => void child.on("close", resolve));
-  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  const lines = readLines(child.stdout);
   const readLine = async (): Promise<string> => {
     const line = await lines.next();
     if (!line.done) return line.value;

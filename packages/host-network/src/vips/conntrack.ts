@@ -1,9 +1,9 @@
 /** Reads and deletes entries of the kernel's connection tracking table. */
 import { spawn } from "node:child_process";
 import { createReadStream, existsSync } from "node:fs";
-import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
+import { readLines } from "@mesolite/runtime/read-lines";
 import { runTool, toolEnv } from "../run-tool.ts";
 import type { Protocol } from "./virtual-ips.ts";
 
@@ -32,7 +32,7 @@ const procFile = "/proc/net/nf_conntrack";
 /** Streams the table, which can have hundreds of thousands of entries. Not every kernel has the file in /proc. */
 export async function scanFlows(onFlow: (flow: Flow) => void): Promise<Result<void>> {
   const read = async (input: Readable): Promise<void> => {
-    for await (const line of createInterface({ input })) {
+    for await (const line of readLines(input)) {
       const flow = parseFlow(line);
       if (flow) onFlow(flow);
     }

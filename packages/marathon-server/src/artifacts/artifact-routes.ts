@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { pipeline } from "node:stream";
+import { Readable } from "node:stream";
 import { artifactPathProblem, artifactRoute } from "@mesolite/api";
 import { parseBlobPath } from "@mesolite/base";
 import {
@@ -19,6 +19,7 @@ import {
   drainBody,
   jsonResponse,
   taken,
+  pipeStreams,
 } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
 import { errorResponse } from "../http/error-response.ts";
@@ -168,7 +169,7 @@ export function artifactHandlers({
         "X-Content-Type-Options": "nosniff",
       });
       response.setTimeout(stallTimeoutMs, () => response.destroy());
-      if (data) pipeline(data, exactly(record.sizeBytes), response, () => {});
+      if (data) pipeStreams([Readable.from(exactly(record.sizeBytes, data)), response], () => data.destroy());
       else response.end();
       return taken;
     }),
@@ -185,17 +186,15 @@ export function artifactHandlers({
 }
 
 /** Completes a body only if its source ends without an error. A damaged copy may be longer than the declared size. */
-function exactly(sizeBytes: number): (data: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
-  return async function* (data) {
-    let bytes = 0;
-    let last: Buffer | undefined;
-    for await (const chunk of data) {
-      bytes += chunk.length;
-      if (bytes < sizeBytes) yield chunk;
-      else last = chunk;
-    }
-    if (last) yield last;
-  };
+async function* exactly(sizeBytes: number, data: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let bytes = 0;
+  let last: Buffer | undefined;
+  for await (const chunk of data) {
+    bytes += chunk.length;
+    if (bytes < sizeBytes) yield chunk;
+    else last = chunk;
+  }
+  if (last) yield last;
 }
 
 /** Replaces the time limit for the whole body with one for each chunk. */

@@ -4,9 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import { allowEndlessBody, drainBody, openUrl, readResponseText } from "@mesolite/net";
+import { allowEndlessBody, drainBody, openUrl, pipeStreams, readResponseText } from "@mesolite/net";
 import type { SecretBox } from "@mesolite/service";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import type { LocalReplica } from "./local-replica.ts";
@@ -126,7 +125,7 @@ export async function servePeer(
     response.setTimeout(2 * transferTimeoutMs, () => response.destroy());
     if (operation === "GET content") {
       const data = await replica.read(sha256);
-      if (data) return await pipeline(data, response);
+      if (data) return pipeStreams([data, response]);
     } else if (operation === "PUT content") {
       allowEndlessBody(request);
       await replica.write({ sha256, sizeBytes: Number(query.get("size")) }, request.iterator({ destroyOnReturn: false }));

@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
 import { BackupReader, backupText, maxRestoreBytes } from "@mesolite/marathon";

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+// oxlint-disable-next-line no-restricted-imports -- The source is a generator, and `finally` closes its session.
 import { pipeline } from "node:stream/promises";
 import { FairShares } from "@mesolite/base";
 import {

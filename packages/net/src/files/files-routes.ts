@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+// oxlint-disable-next-line no-restricted-imports -- The source is a generator, and `finally` closes its file.
 import { pipeline } from "node:stream/promises";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
 import { type HttpResponse, taken } from "../http/http-response.ts";

@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { setImmediate } from "node:timers/promises";
 import { type BackupRepository, spanText } from "@mesolite/base";
+import { onLines } from "@mesolite/runtime/read-lines";
 import { resticCommand, ResticError, resticError, unreachableRepository } from "../restic.ts";
 import { findKey } from "./find-key.ts";
 import { watchRepository } from "./watch-repository.ts";
@@ -93,7 +93,7 @@ async function runOnce(repository: BackupRepository, args: readonly string[], op
       else stop(resticError(repository, "its output is too large"));
     });
     child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr = (stderr + text).slice(-maxErrorLength)));
-    if (onLine) for (const output of [child.stdout, child.stderr]) createInterface({ input: output }).on("line", onLine);
+    if (onLine) for (const output of [child.stdout, child.stderr]) onLines(output, onLine);
     child.stdin.on("error", () => {}).end(input);
     await closed;
     // Older versions exit with status 0 when they are interrupted.

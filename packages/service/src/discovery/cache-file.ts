@@ -1,10 +1,10 @@
 import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
-import { createInterface } from "node:readline";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { Log } from "@mesolite/runtime";
 import { replaceFile } from "@mesolite/runtime/replace-file";
+import { readLines } from "@mesolite/runtime/read-lines";
 
 const charsPerWrite = 256 * 1024;
 const minWriteIntervalMs = 1_000;
@@ -37,7 +37,7 @@ export class CacheFile {
   async read<Content>(parse: (lines: AsyncIterable<string>) => Promise<Content>): Promise<Content | undefined> {
     const input = createReadStream(this.#path);
     try {
-      return await parse(createInterface({ input }));
+      return await parse(readLines(input));
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== "ENOENT") this.#log.warn(`Ignoring the cached ${this.#subject} in ${this.#path}: ${message}`);

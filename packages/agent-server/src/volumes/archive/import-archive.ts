@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { chown, stat } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
+// oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { addAbortSignal, PassThrough, pipeline, Readable, type Writable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { bytesText, errorMessage, oneLine } from "@mesolite/base";

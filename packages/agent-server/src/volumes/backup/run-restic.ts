@@ -1,6 +1,6 @@
 import { addAbortListener } from "node:events";
-import { createInterface } from "node:readline";
 import type { BackupRepository } from "@mesolite/base";
+import { onLines } from "@mesolite/runtime/read-lines";
 import { resticCommand, ResticError, resticError, watchRepository, withoutLogins } from "@mesolite/service";
 import { type ConfinedCommand, runConfined } from "../run-confined.ts";
 import { type TransferContext, TransferError } from "../transfer-context.ts";
@@ -55,9 +55,9 @@ export async function withRestic<T>(
         signal,
         stopSignal: "SIGINT",
       });
-      createInterface({ input: child.stdout }).on("line", onLine);
+      onLines(child.stdout, onLine);
       // Otherwise restic would save a snapshot without the file, which would look like a good backup.
-      createInterface({ input: child.stderr }).on("line", (line) => {
+      onLines(child.stderr, (line) => {
         onErrorLine?.(line);
         if (liveNames.some((name) => line.includes(`"item":"/volumes/${name}/`))) return;
         if (!maySkipFiles && line.includes('"message_type":"error"'))

@@ -1,5 +1,5 @@
 /** Runs `find` on live volumes. */
-import { createInterface } from "node:readline";
+import { onLines } from "@mesolite/runtime/read-lines";
 import { runUnconfined } from "../run-confined.ts";
 
 /** File times come from a clock that lags by up to one timer tick, and some file systems store whole seconds. */
@@ -13,7 +13,7 @@ export async function measureFiles(
 ): Promise<{ readonly totalBytes: number; readonly changedBytes: number }> {
   const { child, exited } = runUnconfined("find", ["-H", ...paths, "-type", "f", "-printf", "%C@ %b\\n"], signal);
   let [totalBytes, changedBytes] = [0, 0];
-  createInterface({ input: child.stdout }).on("line", (line) => {
+  onLines(child.stdout, (line) => {
     const [changedSeconds = 0, blocks = 0] = line.split(" ").map(Number);
     totalBytes += blocks * 512;
     if (changedSeconds * 1000 >= sinceMs) changedBytes += blocks * 512;
