@@ -1,5 +1,5 @@
 import type { Variable } from "@mesolite/api";
-import { useQuery } from "@tanstack/react-query";
+import { queryOptions, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useId, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
 import { Button } from "../../shared/button.tsx";
@@ -12,6 +12,7 @@ import { marathon } from "../client.ts";
 import { TextField } from "../cluster/text-field.tsx";
 import { messages } from "../messages.ts";
 import { useAction } from "../use-action.ts";
+import { useReplaced } from "../use-replaced.tsx";
 import { projectMessages as texts } from "./messages.ts";
 
 interface Edit {
@@ -19,12 +20,12 @@ interface Edit {
   readonly deletes?: true;
 }
 
+const variablesOf = (id: string) =>
+  queryOptions({ queryKey: ["variables", id], queryFn: ({ signal }) => marathon.projects.variables(id, { signal }) });
+
 /** The names of a project's variables. The page never reads their values. */
 export function Variables({ id }: { id: string }): ReactNode {
-  const { data, error } = useQuery({
-    queryKey: ["variables", id],
-    queryFn: ({ signal }) => marathon.projects.variables(id, { signal }),
-  });
+  const { data, error } = useQuery(variablesOf(id));
   const [edit, setEdit] = useState<Edit>();
   const columns: CellColumn<Variable>[] = [
     {
@@ -99,14 +100,15 @@ function EditDialog({ id, name: given, deletes, close }: Edit & { id: string; cl
   const [name, setName] = useState(given);
   const [value, setValue] = useState("");
   const valueId = useId();
-  const action = useAction(
-    () => marathon.projects.changeVariables(id, deletes ? { unset: [name] } : { set: { [name.trim()]: value } }),
-    close,
-  );
-  const confirm = deletes ? texts.delete : given === "" ? texts.setVariable : texts.replace;
+  const replaced = useReplaced(variablesOf(id), ({ variables }) => variables, name.trim());
+  const action = useAction(async () => {
+    await replaced.check();
+    await marathon.projects.changeVariables(id, deletes ? { unset: [name] } : { set: { [name.trim()]: value } });
+  }, close);
+  const confirm = deletes ? texts.delete : replaced.entry ? texts.replace : texts.setVariable;
   return (
     <PlanDialog
-      title={`${confirm} ${given}`}
+      title={given === "" ? texts.setVariable : `${confirm} ${given}`}
       confirm={confirm}
       isDanger={deletes}
       isPending={action.isPending}
@@ -131,6 +133,7 @@ function EditDialog({ id, name: given, deletes, close }: Edit & { id: string; cl
               onChange={({ currentTarget }) => setValue(currentTarget.value)}
             />
           </div>
+          {replaced.notice}
         </div>
       )}
     </PlanDialog>

@@ -2,8 +2,9 @@ import { registryHostOf, type RegistryLogin as Login, registrySecretName, regist
 import { type ReactNode, useId, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { useAction } from "../use-action.ts";
+import { useReplaced } from "../use-replaced.tsx";
 import { messages } from "./messages.ts";
-import { setSecret } from "./secrets.ts";
+import { secrets, setSecret } from "./secrets.ts";
 
 const exampleHost = "registry.example.com";
 
@@ -12,17 +13,19 @@ const keys = ["registry", "group", "username", "password"] as const;
 /** A dialog that stores the same secret as `mesolite registry login`. */
 export function RegistryLogin({ login, close }: { readonly login?: Login | undefined; readonly close: () => void }): ReactNode {
   const [values, setValues] = useState({ registry: "", group: "", username: "", password: "", ...login });
+  const registry = registryHostOf(values.registry.trim());
+  const name = registry && registrySecretName({ group: values.group.trim(), registry });
+  const replaced = useReplaced(secrets, (list) => list, name);
   const store = useAction(async () => {
-    const registry = registryHostOf(values.registry.trim());
-    if (registry === undefined) throw new Error(messages.invalidRegistry);
-    const name = registrySecretName({ group: values.group.trim(), registry });
+    if (!registry || !name) throw new Error(messages.invalidRegistry);
+    await replaced.check();
     await setSecret(name, registrySecretValue(registry, values.username.trim(), values.password));
   }, close);
   const id = useId();
   return (
     <PlanDialog
       title={messages.addLogin}
-      confirm={messages.set}
+      confirm={replaced.entry ? messages.replaceValue : messages.set}
       isPending={store.isPending}
       error={store.error}
       run={() => store.run(false)}
@@ -46,6 +49,7 @@ export function RegistryLogin({ login, close }: { readonly login?: Login | undef
           </div>
         ))}
         <p className="muted">{messages.loginScope}</p>
+        {replaced.notice}
       </div>
     </PlanDialog>
   );

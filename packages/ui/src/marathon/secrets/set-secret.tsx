@@ -2,8 +2,9 @@ import type { Secret } from "@mesolite/api";
 import { type ReactNode, useId, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { useAction } from "../use-action.ts";
+import { useReplaced } from "../use-replaced.tsx";
 import { messages } from "./messages.ts";
-import { setSecret } from "./secrets.ts";
+import { secrets, setSecret } from "./secrets.ts";
 import { usersText } from "./users.tsx";
 
 interface Props {
@@ -19,12 +20,13 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
   const [typedName, setName] = useState(name);
   const [value, setValue] = useState("");
   const [isShown, setShown] = useState(false);
-  const set = useAction(() => setSecret(typedName, value), close);
+  const { entry: replaced, notice, check } = useReplaced(secrets, (list) => list, typedName.trim());
+  const set = useAction(() => check().then(() => setSecret(typedName, value)), close);
   const ids = { name: useId(), value: useId() };
   return (
     <PlanDialog
       title={present ? messages.replaceTitle(name) : messages.setOne}
-      confirm={messages.set}
+      confirm={replaced ? messages.replaceValue : messages.set}
       isPending={set.isPending}
       error={set.error}
       run={() => set.run(false)}
@@ -66,8 +68,9 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
             {messages.showValue}
           </label>
         </div>
-        {present && present.apps.length > 0 && (
-          <p className="muted">{messages.restartNeeded(usersText({ ...present, jobs: [] }))}</p>
+        {notice}
+        {replaced && replaced.apps.length > 0 && (
+          <p className="muted">{messages.restartNeeded(usersText({ ...replaced, jobs: [] }))}</p>
         )}
       </div>
     </PlanDialog>
