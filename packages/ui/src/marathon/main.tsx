@@ -16,6 +16,7 @@ import { StreamBanner } from "../shared/banner.tsx";
 import type { EvacuationSearch } from "../shared/drain-links.ts";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
+import { PageProblem } from "../shared/problem.tsx";
 import { apps, info, projects, queue } from "./api.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
@@ -187,6 +188,7 @@ const router = createRouter({
     ...[cluster, teams, settings, notifications, access],
   ]),
   history: createHashHistory(),
+  defaultErrorComponent: PageProblem,
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
   defaultPreload: "intent",
   scrollRestoration: true,

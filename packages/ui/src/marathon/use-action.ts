@@ -1,5 +1,6 @@
-import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useQueryClient } from "@tanstack/react-query";
 import { statusOf } from "../shared/http.ts";
+import { useRequest } from "../shared/use-request.ts";
 import { isRefetchable } from "./destroyed-app.ts";
 
 export interface Action {
@@ -17,13 +18,10 @@ export interface Action {
 /** Sends a change to Marathon, and refetches all displayed data when it succeeds. */
 export function useAction(send: (force: boolean) => Promise<unknown>, done?: () => Promise<void> | void): Action {
   const queries = useQueryClient();
-  const { error, isPending, isSuccess, mutate } = useMutation({
-    mutationFn: send,
-    onSuccess: async () => {
-      await done?.();
-      // The usage is left out, because its request waits for agents that do not respond.
-      await queries.invalidateQueries({ predicate: (query) => query.queryKey[0] !== "usage" && isRefetchable(query) });
-    },
+  const { error, isPending, isSuccess, run } = useRequest(send, async () => {
+    await done?.();
+    // The usage is left out, because its request waits for agents that do not respond.
+    await queries.invalidateQueries({ predicate: (query) => query.queryKey[0] !== "usage" && isRefetchable(query) });
   });
-  return { error, isPending, isSuccess, isLocked: statusOf(error) === 409, run: mutate };
+  return { error, isPending, isSuccess, isLocked: statusOf(error) === 409, run };
 }

@@ -74,7 +74,7 @@ interface ConfirmActionProps {
 }
 
 function ConfirmAction({ act, agent, tasks, close }: ConfirmActionProps): ReactNode {
-  const { mutate, isPending, error } = useOperatorCalls(close);
+  const { run: send, isPending, error } = useOperatorCalls(close);
   const agent_id = { value: agent.id };
   const { title, what, call } =
     act === "deactivate"
@@ -89,14 +89,7 @@ function ConfirmAction({ act, agent, tasks, close }: ConfirmActionProps): ReactN
           call: { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } },
         };
   return (
-    <PlanDialog
-      title={title}
-      confirm={messages[act]}
-      isPending={isPending}
-      error={error}
-      run={() => mutate([call])}
-      close={close}
-    >
+    <PlanDialog title={title} confirm={messages[act]} isPending={isPending} error={error} run={() => send([call])} close={close}>
       <div className="form">
         <p>{what}</p>
       </div>

@@ -34,7 +34,7 @@ export function DrainDialog({ agent, running, initialGraceSeconds, isEvacuated, 
   const run = (): void => {
     if (evacuates) return location.assign(planUrl);
     const max_grace_period = graceSeconds === undefined ? undefined : { seconds: graceSeconds };
-    drain.mutate([{ type: "DRAIN_AGENT", drain_agent: { agent_id, max_grace_period } }]);
+    drain.run([{ type: "DRAIN_AGENT", drain_agent: { agent_id, max_grace_period } }]);
   };
   const { isPending, error } = drain;
   return (

@@ -103,7 +103,7 @@ function Details({ framework: { id, user, host, roles, webUi, sinceMs } }: { fra
 function TearDown({ framework: { id, name, mayTearDown }, tasks }: { framework: Framework; tasks: number }): ReactNode {
   const [isOpen, setIsOpen] = useState(false);
   const close = (): void => setIsOpen(false);
-  const { mutate, isPending, error } = useOperatorCalls(close);
+  const { run: send, isPending, error } = useOperatorCalls(close);
   return (
     <>
       <Button
@@ -120,7 +120,7 @@ function TearDown({ framework: { id, name, mayTearDown }, tasks }: { framework: 
           isDanger
           isPending={isPending}
           error={error}
-          run={() => mutate([{ type: "TEARDOWN", teardown: { framework_id: { value: id } } }])}
+          run={() => send([{ type: "TEARDOWN", teardown: { framework_id: { value: id } } }])}
           close={close}
         >
           {messages.teardownWhat(tasks)}

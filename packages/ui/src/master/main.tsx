@@ -15,6 +15,7 @@ import { Ago } from "../shared/ago.tsx";
 import { Banner, StreamBanner } from "../shared/banner.tsx";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
+import { PageProblem } from "../shared/problem.tsx";
 import { messages as shared } from "../shared/messages.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import { marathonOf } from "./cluster/marathon-of.ts";
@@ -81,6 +82,7 @@ const router = createRouter({
     ),
   ]),
   history: createHashHistory(),
+  defaultErrorComponent: PageProblem,
   defaultNotFoundComponent: () => <p>{shared.noSuchPage}</p>,
 });
 

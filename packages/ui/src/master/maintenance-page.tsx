@@ -146,7 +146,7 @@ interface ConfirmActionProps {
 }
 
 function ConfirmAction({ act, machine, cluster, close }: ConfirmActionProps): ReactNode {
-  const { mutate, isPending, error } = useOperatorCalls(close);
+  const { run: send, isPending, error } = useOperatorCalls(close);
   const tasks = tasksOn(cluster, machine);
   const name = nameOf(machine);
   const { title, what } = {
@@ -161,7 +161,7 @@ function ConfirmAction({ act, machine, cluster, close }: ConfirmActionProps): Re
       isDanger={act === "takeDown" && tasks > 0}
       isPending={isPending}
       error={error}
-      run={() => mutate([callOf(act, machine, cluster.machines)])}
+      run={() => send([callOf(act, machine, cluster.machines)])}
       close={close}
     >
       {what}
@@ -213,7 +213,7 @@ function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: 
   const [hosts, setHosts] = useState("");
   const [start, setStart] = useState(() => localInput(Date.now() + defaultLeadMs));
   const [minutes, setMinutes] = useState<number | string>(60);
-  const { mutate, isPending, error } = useOperatorCalls(close);
+  const { run: send, isPending, error } = useOperatorCalls(close);
   const run = (): void => {
     const names = hosts
       .split(/\s+/)
@@ -224,7 +224,7 @@ function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: 
       return { host, ip: "", mode: "DRAINING", startMs: new Date(start).getTime(), durationMs };
     });
     const others = machines.filter(({ host }) => !names.includes(host));
-    mutate([scheduleOf([...others, ...planned])]);
+    send([scheduleOf([...others, ...planned])]);
   };
   return (
     <PlanDialog title={messages.plan} confirm={messages.plan} isPending={isPending} error={error} run={run} close={close}>

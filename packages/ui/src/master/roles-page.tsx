@@ -184,7 +184,7 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
   const [guarantee, setGuarantee] = useState<Typed>(quota.guarantee);
   const [limit, setLimit] = useState<Typed>(quota.limit);
   const [force, setForce] = useState(false);
-  const { mutate, isPending, error } = useOperatorCalls(close);
+  const { run: send, isPending, error } = useOperatorCalls(close);
   // A user who cannot view the quota must not replace it either.
   const quotaPermission = role.quota ? lacks.find((permission) => permission === "update_quotas") : "get_quotas";
   const mayHaveQuota = !name.includes("/");
@@ -196,7 +196,7 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
     const before = { role: name, guarantees: scalarsOf(quota.guarantee), limits: scalarsOf(quota.limit) };
     if (JSON.stringify(config) !== JSON.stringify(before))
       calls.push({ type: "UPDATE_QUOTA", update_quota: { force, quota_configs: [config] } });
-    mutate(calls);
+    send(calls);
   };
   return (
     <PlanDialog

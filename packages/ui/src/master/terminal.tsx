@@ -80,9 +80,10 @@ async function runSession(terminal: Screen, task: URLSearchParams, signal: Abort
   const response = await fetch(`${masterBase}/terminals?${query}`, { method: "POST", headers: csrfHeader, signal });
   const id = response.headers.get("Mesolite-Terminal");
   if (!response.ok || !response.body || id === null) throw new Error((await response.text()).trim() || `HTTP ${response.status}`);
-  send = inOrder(`${masterBase}/terminals/${encodeURIComponent(id)}`, signal);
-  for (const input of early) send(input);
   const reader = response.body.getReader();
+  // Releasing the reader fails its pending read, so input that cannot be sent ends the session visibly.
+  send = inOrder(`${masterBase}/terminals/${encodeURIComponent(id)}`, signal, () => reader.releaseLock());
+  for (const input of early) send(input);
   try {
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) terminal.write(chunk.value);
   } catch {
@@ -96,7 +97,7 @@ interface TerminalInput {
 }
 
 /** Sends one request at a time to keep keystrokes in order. Input that is typed in the meantime goes with the next request. */
-function inOrder(url: string, signal: AbortSignal): (input: TerminalInput) => void {
+function inOrder(url: string, signal: AbortSignal, fail: () => void): (input: TerminalInput) => void {
   let [typed, size]: [string, TerminalInput["size"]] = ["", undefined];
   let isSending = false;
   const sendAll = async (): Promise<void> => {
@@ -112,7 +113,6 @@ function inOrder(url: string, signal: AbortSignal): (input: TerminalInput) => vo
   return (input) => {
     typed += input.typed ?? "";
     size = input.size ?? size;
-    // A broken connection is reported when the output stream fails.
-    if (!isSending) sendAll().catch(() => undefined);
+    if (!isSending) sendAll().catch(fail);
   };
 }

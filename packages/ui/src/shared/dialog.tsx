@@ -7,14 +7,23 @@ interface Props {
   readonly title: string;
   readonly close: () => void;
   readonly size?: string | number;
+  /** A click beside a busy dialog does not call `close`. */
+  readonly isBusy?: boolean;
   readonly children: ReactNode;
 }
 
 /** A dialog that is open for as long as it is mounted. */
-export function Dialog({ title, close, size = 520, children }: Props): ReactNode {
+export function Dialog({ title, close, size = 520, isBusy, children }: Props): ReactNode {
   return (
     <Mantine>
-      <Modal opened onClose={close} title={title} size={size} closeButtonProps={{ "aria-label": messages.close }}>
+      <Modal
+        opened
+        onClose={close}
+        title={title}
+        size={size}
+        closeOnClickOutside={!isBusy}
+        closeButtonProps={{ "aria-label": messages.close }}
+      >
         {children}
       </Modal>
     </Mantine>

@@ -8,9 +8,26 @@ export const csrfHeader = { "X-Mesolite-Page": "1" };
 /** The request timeout, which is long enough for a busy server. Leaving the page cancels a request earlier. */
 const timeoutMs = 300_000;
 
+let cancellation = new AbortController();
+
+/**
+ * Aborts the requests that are in progress, so that none of them is sent when a stalled network recovers. This includes reads,
+ * because an action may be waiting for one before it writes.
+ */
+export function cancelRequests(): void {
+  cancellation.abort();
+  cancellation = new AbortController();
+}
+
+/** Returns a signal that also aborts with the next `cancelRequests`. */
+export function untilCancelled(...signals: readonly AbortSignal[]): AbortSignal {
+  // oxlint-disable-next-line no-restricted-properties -- none of the signals is a timeout, and this runs in a browser.
+  return AbortSignal.any([...signals, cancellation.signal]);
+}
+
 const transport: Transport = async (request) => {
   const prefetched = request.method === "GET" ? takePrefetched(request.url) : undefined;
-  if (!prefetched) return fetchTransport(request);
+  if (!prefetched) return fetchTransport({ ...request, signal: untilCancelled(request.signal) });
   const { status, text } = await prefetched;
   async function* body(): AsyncGenerator<Uint8Array> {
     yield new TextEncoder().encode(text);
@@ -30,6 +47,7 @@ export function statusOf(error: unknown): number | undefined {
 
 /** The message of an error, followed by a line for each detail that Marathon sent. */
 export function errorText(error: Error): string {
+  if ([error, error.cause].some((one) => one instanceof DOMException && one.name === "AbortError")) return messages.cancelled;
   if (!(error instanceof ClientError)) return error.message;
   if (error.code === "timeout" || error.code === "unreachable") return messages.noResponse;
   const { details = [] } = error;

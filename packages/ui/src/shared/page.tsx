@@ -4,7 +4,13 @@ import { flushSync } from "react-dom";
 import { createRoot } from "react-dom/client";
 import { isFirstScreenShown, takeOver } from "./first-screen.ts";
 
-const queries = new QueryClient({ defaultOptions: { queries: { retry: false, staleTime: 500 } } });
+/** In its default network mode, the library holds requests while the browser is offline, and sends them when it reconnects. */
+const queries = new QueryClient({
+  defaultOptions: {
+    queries: { networkMode: "always", refetchOnReconnect: true, retry: false, staleTime: 500 },
+    mutations: { networkMode: "always" },
+  },
+});
 
 const labelsTimeoutMs = 1000;
 

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { Button } from "./button.tsx";
 import { Dialog } from "./dialog.tsx";
+import { cancelRequests } from "./http.ts";
 import { Problem } from "./problem.tsx";
 import { messages } from "./messages.ts";
 
@@ -22,8 +23,10 @@ interface Props {
 
 /** A confirmation dialog that describes the effect of an action that is not easily undone. */
 export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, error, run, close, children }: Props): ReactNode {
+  // Closing would leave the request running, and hide its failure.
+  const cancel = isPending ? cancelRequests : close;
   return (
-    <Dialog title={title} close={close}>
+    <Dialog title={title} close={cancel} isBusy={isPending}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -33,7 +36,7 @@ export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, er
         {children}
         <Problem error={error ?? null} />
         <div className="dialog-actions">
-          <Button onClick={close}>{messages.cancel}</Button>
+          <Button onClick={cancel}>{messages.cancel}</Button>
           <Button type="submit" look={isDanger ? "danger" : "main"} disabled={isDisabled} isPending={isPending}>
             {confirm}
           </Button>

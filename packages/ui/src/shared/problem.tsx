@@ -1,5 +1,7 @@
 import type { ReactNode } from "react";
+import { Button } from "./button.tsx";
 import { errorText } from "./http.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly error: Error | null;
@@ -20,6 +22,17 @@ export function Problem({ error, what, isQuiet, children }: Props): ReactNode {
       <p>{errorText(error)}</p>
       {children}
     </div>
+  );
+}
+
+/** Replaces a page that has failed, as it does if the script of a dialog cannot be loaded while the browser is offline. */
+export function PageProblem({ error }: { readonly error: unknown }): ReactNode {
+  return (
+    <Problem error={error instanceof Error ? error : new Error(String(error))} what={messages.pageFailed}>
+      <Button isSmall onClick={() => location.reload()}>
+        {messages.reload}
+      </Button>
+    </Problem>
   );
 }
 

@@ -17,5 +17,16 @@ export function startPage(): HTMLElement | undefined {
   if (document.documentElement.lang !== language) root.replaceChildren(); // Discard server-rendered content that is in another language.
   document.documentElement.lang = language;
   startScheme();
+  document.addEventListener("click", ignoreSecondClick, { capture: true });
   return root;
+}
+
+/**
+ * A fast response arrives between the two clicks of a double click. The second click would then repeat the action, or hit what has
+ * taken the button's place, such as the dialog that shows a new password once.
+ */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail < 2 || !(event.target as Element).closest("a, .btn, [role=menuitem], .mantine-Modal-overlay")) return;
+  event.preventDefault();
+  event.stopPropagation();
 }

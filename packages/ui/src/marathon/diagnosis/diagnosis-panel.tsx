@@ -7,6 +7,7 @@ import { Button } from "../../shared/button.tsx";
 import { SharingPanel } from "../../shared/diagnosis/sharing-panel.tsx";
 import { sentence } from "../../shared/diagnosis/translate.ts";
 import { mib, trim } from "../../shared/format.ts";
+import { Problem } from "../../shared/problem.tsx";
 import { changesOf, type AdvisedChange } from "../advised-changes.ts";
 import type { QueueItem } from "../api.ts";
 import type { App } from "../app.ts";
@@ -93,9 +94,12 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
 function LaunchNow({ app }: { app: App }): ReactNode {
   const reset = useAction(() => resetDelay(app.id));
   return (
-    <Button className="writes" isSmall isPending={reset.isPending} onClick={() => reset.run(false)}>
-      {messages.launchNow}
-    </Button>
+    <>
+      <Button className="writes" isSmall isPending={reset.isPending} onClick={() => reset.run(false)}>
+        {messages.launchNow}
+      </Button>
+      <Problem error={reset.error} />
+    </>
   );
 }
 

@@ -1,8 +1,9 @@
 import type { ServiceStatus } from "@mesolite/api";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, lazy, Suspense, useState } from "react";
 import { Button } from "../../shared/button.tsx";
 import { Problem } from "../../shared/problem.tsx";
+import { useRequest } from "../../shared/use-request.ts";
 import { isGone } from "../api.ts";
 import { marathon } from "../client.ts";
 import { serviceQuery } from "../services/service.ts";
@@ -14,7 +15,7 @@ const ConnectionSteps = lazy(async () => ({ default: (await import("./connection
 export function NetworkPanel({ appId }: { appId: string }): ReactNode {
   const { data: service, error } = useQuery(serviceQuery(appId));
   const [to, setTo] = useState("");
-  const test = useMutation({ mutationFn: () => marathon.networks.explain({ from: appId, to }) });
+  const test = useRequest(() => marathon.networks.explain({ from: appId, to }));
   if (isGone(error)) return null;
   const networks = service?.addresses.some(({ allPorts }) => allPorts) ? (service.networks ?? []) : [];
   const command = `mesolite port-forward ${appId} ${forwardedPort(service)}`;
@@ -36,7 +37,7 @@ export function NetworkPanel({ appId }: { appId: string }): ReactNode {
         className="field"
         onSubmit={(event) => {
           event.preventDefault();
-          if (!test.isPending) test.mutate();
+          test.run();
         }}
       >
         <input

@@ -1,7 +1,7 @@
 import type { VolumeOperation, VolumeOperationRequest } from "@mesolite/api";
 import { MarathonClient } from "@mesolite/client";
 import { queryOptions } from "@tanstack/react-query";
-import { clientOptions } from "../../shared/http.ts";
+import { clientOptions, untilCancelled } from "../../shared/http.ts";
 import { withSession } from "../../shared/session.ts";
 import { isGone } from "../api.ts";
 import { uploadFile } from "../upload-file.ts";
@@ -39,13 +39,27 @@ export const cancelOperation = (id: string): Promise<unknown> => marathon.volume
 
 /** Starts an operation. For an import, also uploads the file, and for an export, hands the download to the browser. */
 export async function startOperation(request: VolumeOperationRequest, file: File | undefined): Promise<void> {
-  const started = await marathon.volumeOperations.start(request);
-  let operation = started[0];
+  const signal = untilCancelled();
+  const [operation] = await marathon.volumeOperations.start(request);
   if (!operation || !["export", "import", "download"].includes(request.kind)) return;
+  try {
+    await transfer(operation, request, file, signal);
+  } finally {
+    if (signal.aborted) await cancelOperation(operation.id);
+  }
+}
+
+async function transfer(
+  started: VolumeOperation,
+  request: VolumeOperationRequest,
+  file: File | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  let operation = started;
   while (operation.step !== "copying") {
     if (!isActive(operation)) throw new Error(operation.message ?? operation.step);
     await new Promise((resolve) => setTimeout(resolve, activePollMs));
-    operation = await marathon.volumeOperations.get(operation.id);
+    operation = await marathon.volumeOperations.get(operation.id, { signal });
   }
   const path = `/v2/volume-operations/${operation.id}/content`;
   if (file) await uploadFile(path, file);
