@@ -1,7 +1,8 @@
-// A daemon's output can break while it is running: a terminal closes, a log collector exits or a disk fills up.
+// A program's output can break while it is running: a terminal closes, a log collector exits or a disk fills up.
 import { afterEach, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
-import { type Program, repository, start } from "../support/program.ts";
+import { json } from "../support/http.ts";
+import { type Program, repository, runProgram, start } from "../support/program.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 
 let cleanups: (() => unknown)[] = [];
@@ -14,6 +15,11 @@ function bash(command: string): Program {
   const program = start("/bin/bash", ["-c", `exec ${repository}/bin/${command}`]);
   cleanups.push(() => program.stop("SIGKILL"));
   return program;
+}
+
+/** The reader has exited before the command starts. */
+function withClosedPipe(command: string): ReturnType<typeof runProgram> {
+  return runProgram("/bin/bash", ["-c", `exec > >(true); wait $!; exec ${repository}/bin/${command}`]);
 }
 
 async function serves(program: Program, url: string): Promise<void> {
@@ -44,5 +50,28 @@ test("mesolite up with unwritable output serves requests and exits cleanly", asy
   const ports = `--master-port ${master} --agent-port ${agent} --marathon-port ${marathon}`;
   const up = bash(`mesolite up --dir ${scratch.path}/var ${ports} >/dev/full 2>/dev/full`);
   await serves(up, `http://127.0.0.1:${marathon}/ping`);
+
+  // The plan is printed before the change is sent.
+  const app = JSON.stringify({ id: "/web", cmd: "sleep 1000", cpus: 0.01, mem: 8 });
+  const apply = `mesolite apply - --marathon http://127.0.0.1:${marathon} <<< '${app}'`;
+  await eventually("Marathon has a leader", async () => (await fetch(`http://127.0.0.1:${marathon}/v2/apps`)).ok);
+  expect(await withClosedPipe(apply)).toEqual({ status: 0, output: "" });
+  expect(await json(`http://127.0.0.1:${marathon}/v2/apps/web`)).toMatchObject({ app: { tasksRunning: 1, deployments: [] } });
+  expect(await withClosedPipe(`mesolite apps --watch --marathon http://127.0.0.1:${marathon}`)).toEqual({
+    status: 0,
+    output: "",
+  });
   expect(await up.stop()).toBe(0);
+});
+
+test.each(["mesolite --help", "mesolite logs --help", "mesos-master --help", "mesos-resolve --help", "mesos-execute --help"])(
+  "%s ends quietly if its reader has exited",
+  async (command) => expect(await withClosedPipe(command)).toEqual({ status: 0, output: "" }),
+);
+
+test("a command fails if its output cannot be stored", async () => {
+  expect(await runProgram("/bin/bash", ["-c", `${repository}/bin/mesolite completion bash > /dev/full`])).toEqual({
+    status: 1,
+    output: "Cannot write the output: ENOSPC: no space left on device, write\n",
+  });
 });
