@@ -4,6 +4,9 @@ import { readFileSync } from "node:fs";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { aliases, commands, programWith } from "./commands.ts";
 import { fullHelp, shortHelp } from "./help-text.ts";
+import { surviveOutputErrors } from "./terminal/print.ts";
+
+surviveOutputErrors();
 
 /** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate argument. */
 const words = withCommandFirst(process.argv.slice(2));

@@ -3,7 +3,7 @@ import { ownUser } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 import { watchMasters } from "./cluster/watch-masters.ts";
 import { mesosExecute } from "./execute/mesos-execute.ts";
-import { writeErr, writeOut } from "./terminal/print.ts";
+import { surviveOutputErrors, writeErr, writeOut } from "./terminal/print.ts";
 import { report } from "./report.ts";
 import { followLeader, masterGroup } from "./tools/tool-master.ts";
 
@@ -15,10 +15,11 @@ const brokenPipe = 141;
 function onInterrupt(handler: (exitCode: number) => void): () => void {
   const listener = (signal: NodeJS.Signals): void => handler(exitCodes[signal as keyof typeof exitCodes]);
   process.on("SIGINT", listener).on("SIGTERM", listener);
-  process.stdout.once("error", () => handler(brokenPipe)).on("error", () => {});
+  process.stdout.once("error", () => handler(brokenPipe));
   return () => process.off("SIGINT", listener).off("SIGTERM", listener);
 }
 
+surviveOutputErrors();
 await report(async () =>
   process.exit(
     await mesosExecute({

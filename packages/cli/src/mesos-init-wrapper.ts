@@ -3,7 +3,7 @@ import { mesosVersionText } from "@mesolite/service/define-service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 import { mesosSettings } from "./settings/mesos-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
-import { writeErr, writeOut } from "./terminal/print.ts";
+import { surviveOutputErrors, writeErr, writeOut } from "./terminal/print.ts";
 
 const usage = `Usage: mesos-init-wrapper master|slave|agent [flags]
 
@@ -21,6 +21,7 @@ Starts mesos-master, mesos-slave or mesos-agent with flags from these files:
 Flags on the command line override the files. Set MESOLITE_ETC=DIR to read from DIR instead of /etc.
 `;
 
+surviveOutputErrors();
 const [daemon = "", ...typed] = process.argv.slice(2);
 switch (daemon) {
   case "master":

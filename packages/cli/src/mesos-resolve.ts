@@ -3,7 +3,7 @@ import { flag, parseStoutFlags } from "@mesolite/runtime";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { CommandError, report } from "./report.ts";
 import { leadingMaster } from "./tools/leading-master.ts";
-import { writeErr, writeOut } from "./terminal/print.ts";
+import { surviveOutputErrors, writeErr, writeOut } from "./terminal/print.ts";
 
 const program = "mesos-resolve";
 
@@ -18,6 +18,7 @@ const usage = `Usage: ${program} [options] MASTER
 
 Prints IP:port of the leading master. MASTER is host:port, zk://host1:2181,host2:2181/mesos, or file://PATH of a file that contains one of these.`;
 
+surviveOutputErrors();
 await report(async () => {
   const argv = process.argv.slice(2);
   const parsed = parseStoutFlags({ program, specs, argv, env: {}, readFile: () => "", version: `mesos ${mesosVersion}` });

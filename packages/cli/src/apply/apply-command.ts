@@ -3,7 +3,6 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
 import { apply } from "./apply.ts";
@@ -29,10 +28,9 @@ export function addApplyCommand(program: Command): void {
 Files use the format of POST /v2/apps, /v2/pods, /v2/groups and /v1/jobs, or the Compose format.
 If an app does not start, the reason is printed. Ctrl-C stops waiting, but does not cancel the deployment.`,
     )
-    .action((files: readonly string[], options: WaitOptions & Addresses & { readonly file?: readonly string[] }) => {
-      exitOnBrokenPipe();
-      return report(() => apply([...files, ...(options.file ?? [])], options));
-    });
+    .action((files: readonly string[], options: WaitOptions & Addresses & { readonly file?: readonly string[] }) =>
+      report(() => apply([...files, ...(options.file ?? [])], options)),
+    );
 }
 
 function secondsOf(text: string): number {

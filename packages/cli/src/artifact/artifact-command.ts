@@ -3,7 +3,7 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { getArtifact, listArtifacts, removeArtifacts, type RemoveOptions } from "./artifacts.ts";
 import { putArtifacts } from "./put-artifacts.ts";
 
@@ -12,8 +12,7 @@ export function addArtifactCommand(program: Command): void {
   const artifact = program
     .command("artifact")
     .usage("[list [PATH]] | put FILE PATH | get PATH [FILE] | remove PATH")
-    .description("Manage the files that the cluster stores. Tasks of any framework fetch them as artifact:///PATH")
-    .hook("preAction", exitOnBrokenPipe);
+    .description("Manage the files that the cluster stores. Tasks of any framework fetch them as artifact:///PATH");
   const command = (name: string, description: string, options = {}): Command =>
     addAddresses(artifact.command(name, options).description(description));
 

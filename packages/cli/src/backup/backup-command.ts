@@ -4,7 +4,6 @@ import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { backUp, type BackupOptions, backupListing, showPassphrase } from "./backup.ts";
 import { restore, type RestoreOptions } from "./restore.ts";
 
@@ -66,6 +65,5 @@ export function addBackupCommands(program: Command): void {
 }
 
 function run(action: () => Promise<void>): Promise<void> {
-  exitOnBrokenPipe();
   return report(() => clusterRequest(action()));
 }

@@ -1,7 +1,6 @@
 import type { Command } from "commander";
 import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { remove, restart, scale, stopOrStart } from "./change.ts";
 import { kill, type KillOptions } from "./kill.ts";
@@ -12,36 +11,31 @@ type Options = WaitOptions & Addresses;
 /** Adds `scale`, `restart`, `stop`, `start`, `kill` and `remove`. */
 export function addChangeCommands(program: Command): void {
   add(program, "scale <app> <instances>", "Change the number of instances of an app or pod").action(
-    (app: string, instances: string, options: Options) => act(() => scale(app, countOf(instances), options)),
+    (app: string, instances: string, options: Options) => report(() => scale(app, countOf(instances), options)),
   );
   add(program, "restart <app>", "Replace all instances of a project, app or pod, following its upgrade strategy").action(
-    (app: string, options: Options) => act(() => restart(app, options)),
+    (app: string, options: Options) => report(() => restart(app, options)),
   );
   add(program, "stop <app>", "Stop a project or app, and keep its data and its numbers of instances").action(
-    (app: string, options: Options) => act(() => stopOrStart(app, "stop", options)),
+    (app: string, options: Options) => report(() => stopOrStart(app, "stop", options)),
   );
   add(program, "start <app>", "Start a project or app that stop has stopped").action((app: string, options: Options) =>
-    act(() => stopOrStart(app, "start", options)),
+    report(() => stopOrStart(app, "start", options)),
   );
   addAddresses(program.command("kill <task>").description("Kill one instance of an app or pod; Marathon replaces it"))
     .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")
     .option("-y, --yes", "delete the volumes without asking for confirmation")
-    .action((task: string, options: KillOptions) => act(() => kill(task, options)));
+    .action((task: string, options: KillOptions) => report(() => kill(task, options)));
   addYesOption(
     add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job. A Compose service keeps its data"),
   )
     .option("-r, --recursive", "delete a group with its apps and pods; its jobs stay")
     .option("--volumes", "also delete the data of Compose services, and the named volumes that nothing else uses")
-    .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
+    .action((name: string, options: Parameters<typeof remove>[1]) => report(() => remove(name, options)));
 }
 
 function add(program: Command, usage: string, description: string): Command {
   return addAddresses(addWaitOptions(addForceOption(program.command(usage).description(description))));
-}
-
-function act(run: () => Promise<void>): Promise<void> {
-  exitOnBrokenPipe();
-  return report(run);
 }
 
 function countOf(text: string): number {

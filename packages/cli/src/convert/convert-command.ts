@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import { readDefinitions } from "../apply/read-definitions.ts";
 import { addProjectOptions, type ProjectOptions } from "../compose/project-options.ts";
 import { CommandError, report } from "../report.ts";
-import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 
 interface ConvertOptions extends ProjectOptions {
   readonly file?: readonly string[];
@@ -34,10 +34,9 @@ Examples
   mesolite convert
   mesolite convert --cluster-network compose.yaml compose.prod.yaml > shop.yaml`,
     )
-    .action((files: readonly string[], options: ConvertOptions) => {
-      exitOnBrokenPipe();
-      return report(() => convert([...files, ...(options.file ?? [])], options));
-    });
+    .action((files: readonly string[], options: ConvertOptions) =>
+      report(() => convert([...files, ...(options.file ?? [])], options)),
+    );
 }
 
 async function convert(files: readonly string[], options: ConvertOptions): Promise<void> {

@@ -14,7 +14,6 @@ import { type LogsOptions, selectTasks } from "../logs/logs.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { serviceId } from "../service-id.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
 import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
 import { copyOutputs } from "./copy-outputs.ts";
@@ -47,10 +46,7 @@ Examples
   mesolite cp dump.sql /shop/db:/tmp/
   mesolite cp data.report:out.csv -`,
     )
-    .action((source: string, destination: string, options: CpOptions) => {
-      exitOnBrokenPipe();
-      return report(() => copy(source, destination, options));
-    });
+    .action((source: string, destination: string, options: CpOptions) => report(() => copy(source, destination, options)));
 }
 
 async function copy(source: string, destination: string, options: CpOptions): Promise<void> {

@@ -2,7 +2,7 @@ import type { FlagTable } from "@mesolite/runtime";
 import { type DaemonProgram, parseDaemonFlags } from "@mesolite/service/define-service";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
 import type { ReadBefore } from "./serve-daemon.ts";
-import { writeErr, writeOut } from "../terminal/print.ts";
+import { surviveOutputErrors, writeErr, writeOut } from "../terminal/print.ts";
 import { requireLinux } from "./require-linux.ts";
 
 /**
@@ -10,6 +10,7 @@ import { requireLinux } from "./require-linux.ts";
  * status.
  */
 export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<Table>, before?: ReadBefore): Promise<void> {
+  surviveOutputErrors();
   const name = nameStartedBy(program.programs);
   showProcessName(name);
   const outcome = parseDaemonFlags(program, { program: name, argv: process.argv.slice(2), env: process.env });

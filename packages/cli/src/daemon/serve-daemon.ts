@@ -9,7 +9,7 @@ import {
 } from "@mesolite/service";
 import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
-import { ignoreHangup, ignoreOutputErrors } from "./ignore-terminal-loss.ts";
+import { ignoreHangup } from "./ignore-hangup.ts";
 import { writeErr } from "../terminal/print.ts";
 import { shrinkWhenIdle } from "./shrink-when-idle.ts";
 
@@ -31,7 +31,6 @@ export async function serveDaemon<Table extends FlagTable>(
   flags: Flags<Table>,
   before?: ReadBefore,
 ): Promise<void> {
-  ignoreOutputErrors();
   const logFlags = flags as Flags & LogFlags; // The flag table of every daemon includes the logging flags.
   let opened: Logger | undefined;
   try {

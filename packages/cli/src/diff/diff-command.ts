@@ -3,7 +3,6 @@ import { filesHelp } from "../apply/read-definitions.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { diff } from "./diff.ts";
 
@@ -16,7 +15,6 @@ export function addDiffCommand(program: Command): void {
   addAddresses(addProjectOptions(addImageOptions(command)))
     .addHelpText("after", "\nThe exit status is 0 if there are no differences, 1 if there are differences, and 2 on an error.")
     .action((files: readonly string[], options: Addresses & { readonly file?: readonly string[] }) => {
-      exitOnBrokenPipe();
       return report(async () => {
         process.exitCode = await diff([...files, ...(options.file ?? [])], options);
       });

@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { type Addresses, addAddresses, targetOf } from "../cluster/addresses.ts";
 import { bestEffort } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { drain, type DrainOptions, undrain } from "./drain.ts";
 import { quorumWarning } from "./quorum-warning.ts";
@@ -46,7 +46,6 @@ Examples
   mesolite undrain node-a                         after the reboot`,
     )
     .action((name: string, options: DrainOptions) => {
-      exitOnBrokenPipe();
       return report(async () => {
         await drain(name, options);
         const isManaged = targetOf(command).selected?.context.clusterId !== undefined;
@@ -60,8 +59,5 @@ Examples
       .command("undrain")
       .argument("<agent>", agent)
       .description("Cancel a drain or reactivate a drained agent, so that it accepts tasks again"),
-  ).action((name: string, options: Addresses) => {
-    exitOnBrokenPipe();
-    return report(() => undrain(name, options));
-  });
+  ).action((name: string, options: Addresses) => report(() => undrain(name, options)));
 }

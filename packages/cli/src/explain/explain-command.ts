@@ -2,7 +2,7 @@ import { hasMachineNames, withPublicAddresses } from "@mesolite/client";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, masterAt } from "../cluster/request.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
 import { connectionReport, explainConnection } from "./explain-connection.ts";
@@ -33,10 +33,9 @@ export function addExplainCommand(program: Command): void {
       "--exit-code",
       "exit with status 2 if the app, pod, group, job or connection has a problem, and with 0 if it has none; 1 means an error",
     )
-    .action((name: string, options: Options) => {
-      exitOnBrokenPipe();
-      return report(() => (options.to === undefined ? explain(name, options) : testConnection(name, options.to, options)));
-    });
+    .action((name: string, options: Options) =>
+      report(() => (options.to === undefined ? explain(name, options) : testConnection(name, options.to, options))),
+    );
 }
 
 async function explain(name: string, { json, exitCode, ...addresses }: Options): Promise<void> {

@@ -4,7 +4,7 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { fromMarathon, ifAvailable, marathonAt, required } from "../cluster/request.ts";
 import { CommandError, report } from "../report.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { appDefinitionOf, groupDefinitionOf, jobDefinitionOf, podDefinitionOf } from "./definition-of.ts";
 
 interface Options extends Addresses {
@@ -19,7 +19,6 @@ export function addGetCommand(program: Command): void {
     .option("--json", "print JSON, which is the default")
     .addOption(new Option("--yaml", "print YAML").conflicts("json"))
     .option("--version <version>", 'print this version of an app or pod; "mesolite versions APP" lists them')
-    .hook("preAction", exitOnBrokenPipe)
     .action((name: string, options: Options) =>
       report(async () => {
         const { marathon, version, yaml } = options;

@@ -37,7 +37,7 @@ function addOptions(command: Command): Command {
     )
     .option("--json", "print the result as JSON")
     .option("-w, --watch", "print new entries until Ctrl-C; with --json, print one line for each entry")
-    .hook("preAction", exitOnBrokenPipe)
+    .hook("preAction", () => exitOnBrokenPipe())
     .addHelpText("after", helpText);
 }
 

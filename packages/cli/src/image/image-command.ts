@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { addTeamOption, chosenGroup } from "./chosen-group.ts";
 import { listImages, pushImage, removeImage } from "./images.ts";
 
@@ -32,7 +32,6 @@ function forEachImage(
 ): (names: readonly string[], options: Options, command: Command) => Promise<void> {
   return (names, options, command) =>
     report(async () => {
-      exitOnBrokenPipe();
       for (const name of names) await print(await run(name, () => chosenGroup(command), options));
     });
 }

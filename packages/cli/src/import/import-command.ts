@@ -1,5 +1,4 @@
 import type { Command } from "commander";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { importMarathon, type ImportTyped } from "./import.ts";
 
@@ -34,8 +33,5 @@ Examples
   mesolite import marathon --zk=zk://10.0.0.1:2181/marathon
   marathon --zk=zk://10.0.0.1:2181/marathon --master=zk://10.0.0.1:2181/mesos`,
     )
-    .action((typed: ImportTyped) => {
-      exitOnBrokenPipe();
-      return report(() => importMarathon(typed));
-    });
+    .action((typed: ImportTyped) => report(() => importMarathon(typed)));
 }

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
-import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { marathonAt } from "../cluster/request.ts";
@@ -31,9 +31,9 @@ export function addJobCommand(program: Command): void {
     .option("--no-wait", "exit as soon as the run has started")
     .option("--resume", "continue the last run from its outputs; an array repeats only the ranks that did not succeed")
     .option("--upload <directory>", "first replace the directory that the job has uploaded")
-    .action((id: string, options: RunJobOptions) => act(() => runJob(id, options)));
+    .action((id: string, options: RunJobOptions) => report(() => runJob(id, options)));
   command(job, "stop <job> [run]", "stop all active runs of a job, or one run").action(
-    (id: string, run: string | undefined, options: Addresses) => act(() => stopRuns(id, run, options)),
+    (id: string, run: string | undefined, options: Addresses) => report(() => stopRuns(id, run, options)),
   );
   command(job, "schedule <job> [cron]", 'show or set the schedule of a job, as in: mesolite job schedule report "30 2 * * 1-5"')
     .option("--timezone <name>", "time zone of the schedule, such as Europe/Berlin; a new schedule defaults to UTC")
@@ -41,17 +41,12 @@ export function addJobCommand(program: Command): void {
     .option("--off", "disable the schedule")
     .option("--on", "enable the schedule")
     .action((id: string, cron: string | undefined, options: Addresses & ScheduleOptions) =>
-      act(() => schedule(id, cron, options)),
+      report(() => schedule(id, cron, options)),
     );
 }
 
 function command(job: Command, name: string, description: string, options = {}): Command {
   return addAddresses(job.command(name, options).description(description));
-}
-
-function act(run: () => Promise<void>): Promise<void> {
-  exitOnBrokenPipe();
-  return report(run);
 }
 
 async function jobListing(id: string | undefined, addresses: Addresses): Promise<Listing> {

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { services } from "@mesolite/cluster/services";
 import { ForegroundSupervisor, type Layout, startMember, claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server";
 import { logUncaughtErrors, meansMachineShutdown, openLog, stopInTime } from "@mesolite/service";
-import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
+import { ignoreHangup } from "../daemon/ignore-hangup.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { CommandError } from "../report.ts";
 import { shrinkWhenIdle } from "../daemon/shrink-when-idle.ts";
@@ -19,7 +19,6 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   if (holder !== undefined) throw new CommandError(`The machine in ${layout.dir} is already running (process ${holder})`);
   const releasePidFile = (): void => rmSync(layout.pidFile("member"), { force: true });
   process.once("exit", releasePidFile);
-  ignoreOutputErrors();
   // Other users can see the command line, which may contain a join token.
   process.argv.splice(2, Infinity, "member", "--dir", layout.dir);
   showProcessName("mesolite");

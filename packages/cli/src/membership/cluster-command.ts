@@ -3,7 +3,7 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { print } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
 import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
 import type { RotateKeysOptions } from "./rotate-keys.ts";
@@ -17,8 +17,7 @@ export function addClusterCommand(program: Command): void {
   const cluster = program
     .command("cluster")
     .usage("[status] | upgrade FILE... | rotate-keys | public-address NAME HOST | remove NAME | recover")
-    .description("Show, upgrade and repair a cluster from mesolite init")
-    .hook("preSubcommand", exitOnBrokenPipe);
+    .description("Show, upgrade and repair a cluster from mesolite init");
   addListingOptions(addAddresses(cluster.command("status", { isDefault: true })))
     .description("show the machines, leaders, quorum, versions and certificate expiry; exits with 1 if there is no quorum")
     .action((options: ListingOptions, command: Command) =>

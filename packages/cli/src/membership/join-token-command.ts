@@ -7,7 +7,7 @@ import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
-import { cleanText, exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { cleanText, print } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
 
 interface Options {
@@ -24,7 +24,6 @@ export function addJoinTokenCommand(program: Command): void {
     .command("join-token")
     .usage("master | agent | list | revoke ID")
     .description("Create, list and revoke the tokens with which machines join a cluster from mesolite init")
-    .hook("preSubcommand", exitOnBrokenPipe)
     .addHelpText(
       "after",
       `

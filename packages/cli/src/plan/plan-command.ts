@@ -2,7 +2,6 @@ import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { report } from "../report.ts";
 import { plan, type PlanOptions } from "./plan.ts";
@@ -22,7 +21,6 @@ export function addPlanCommand(program: Command): void {
 All files are planned together, because apply also sends them together. The exit status is 0 if all instances fit, and 2 if an instance would have to wait. It is 1 if an error occurs or the available capacity is unknown.`,
     )
     .action((files: readonly string[], options: PlanOptions & Addresses & { readonly file?: readonly string[] }) => {
-      exitOnBrokenPipe();
       return report(async () => {
         process.exitCode = await plan([...files, ...(options.file ?? [])], options);
       });

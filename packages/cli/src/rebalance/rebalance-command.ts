@@ -1,7 +1,6 @@
 import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { rebalance, type RebalanceOptions } from "./rebalance.ts";
 
 /** Adds `rebalance`. */
@@ -29,8 +28,5 @@ Examples
   mesolite rebalance              after adding a machine
   mesolite rebalance /shop --yes  one group, in a script`,
     )
-    .action((ids: readonly string[], options: RebalanceOptions) => {
-      exitOnBrokenPipe();
-      return report(() => rebalance(ids, options));
-    });
+    .action((ids: readonly string[], options: RebalanceOptions) => report(() => rebalance(ids, options)));
 }

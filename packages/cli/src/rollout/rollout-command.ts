@@ -2,7 +2,6 @@ import type { Command } from "commander";
 import { addConsentOptions, addWaitOptions } from "../apply/wait-options.ts";
 import { addAddresses } from "../cluster/addresses.ts";
 import { addListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listVersions, promote, rollBack } from "./rollout.ts";
 
@@ -14,10 +13,7 @@ export function addRolloutCommands(program: Command): void {
         .command(name)
         .argument("<app>", `the ID of ${name === "promote" ? "an app or pod" : "an app, pod or group"}, such as /shop/web`)
         .description(description),
-    ).action((app: string, options: Options) => {
-      exitOnBrokenPipe();
-      return report(() => run(app, options));
-    });
+    ).action((app: string, options: Options) => report(() => run(app, options)));
   addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));
   const rollback = addWaitOptions(
     add(

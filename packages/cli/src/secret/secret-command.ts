@@ -1,7 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listSecrets, removeSecret, setSecret } from "./secrets.ts";
 
@@ -20,17 +19,12 @@ export function addSecretCommand(program: Command): void {
       "after",
       "\nThe line break after a single-line value is removed. The value cannot be passed as an argument, because other users can see command lines.\n",
     )
-    .action((name: string, file: string | undefined, addresses: Addresses) => act(() => setSecret(name, file, addresses)));
+    .action((name: string, file: string | undefined, addresses: Addresses) => report(() => setSecret(name, file, addresses)));
   command(secret, "remove <name>", "remove a secret")
     .option("--force", "remove the secret even if apps or jobs use it; they cannot start new tasks until the secret is set again")
-    .action((name: string, options: Addresses & { readonly force?: true }) => act(() => removeSecret(name, options)));
+    .action((name: string, options: Addresses & { readonly force?: true }) => report(() => removeSecret(name, options)));
 }
 
 function command(secret: Command, name: string, description: string, options = {}): Command {
   return addAddresses(secret.command(name, options).description(description));
-}
-
-function act(run: () => Promise<void>): Promise<void> {
-  exitOnBrokenPipe();
-  return report(run);
 }

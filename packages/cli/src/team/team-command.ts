@@ -5,7 +5,7 @@ import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, showListing } from "../terminal/listing.ts";
-import { cleanText, exitOnBrokenPipe } from "../terminal/print.ts";
+import { cleanText } from "../terminal/print.ts";
 import { networkWarnings } from "./network-warnings.ts";
 import { addTeamOptions, teamChangeOf } from "./team-options.ts";
 import { teamDetails, teamTable } from "./team-text.ts";
@@ -30,10 +30,9 @@ export function addTeamCommand(program: Command): void {
     );
   const subcommand = (verb: string, description: string, run: (command: Command, name: string) => Promise<void>): Command => {
     const command = addAddresses(team.command(`${verb} <name>`).description(description));
-    return command.option("--json", "print the result as JSON").action((name: string) => {
-      exitOnBrokenPipe();
-      return report(() => run(command, teamName(name)));
-    });
+    return command
+      .option("--json", "print the result as JSON")
+      .action((name: string) => report(() => run(command, teamName(name))));
   };
 
   addListingOptions(addAddresses(team.command("list [name]", { isDefault: true })))

@@ -43,7 +43,7 @@ export function addListingOptions(command: Command): Command {
   return command
     .option("--json", "print the result as JSON")
     .option("-w, --watch", "keep the output up to date until Ctrl-C; with --json, print one line for each change")
-    .hook("preAction", exitOnBrokenPipe);
+    .hook("preAction", () => void (command.opts<ListingOptions>().watch && exitOnBrokenPipe()));
 }
 
 /** Formats a table whose cells may contain any text from the cluster. Returns "" if there are no rows. */

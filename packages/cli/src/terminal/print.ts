@@ -22,7 +22,8 @@ export function eraseStatusLine(): void {
 /** Writes, and waits while the stream's buffer is full, because a log may not fit in memory. */
 export async function print(content: string | Uint8Array, to: NodeJS.WritableStream = process.stdout): Promise<void> {
   eraseStatusLine();
-  if (!to.write(typeof content === "string" ? escapeControls(content) : content)) await once(to, "drain");
+  if (to.write(typeof content === "string" ? escapeControls(content) : content)) return;
+  await once(to, "drain").catch(() => {}); // `surviveOutputErrors` reports the error.
 }
 
 /** Writes a short text to stdout. */
@@ -37,16 +38,29 @@ export function writeErr(text: string): void {
   process.stderr.write(escapeControls(text));
 }
 
-/** Exits quietly when the output pipe is closed, as in `mesolite logs /web | head`. Other output errors are reported. */
-export function exitOnBrokenPipe(): void {
-  for (const stream of [process.stdout, process.stderr]) {
-    // Remove the listener limit, because the output of many logs may be waiting for the same stream to drain.
-    stream.setMaxListeners(0);
-    stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") process.stderr.write(`Cannot write the output: ${error.message}\n`);
-      process.exit(error.code === "EPIPE" ? 0 : 1);
-    });
-  }
+/**
+ * Keeps the program running if its output fails, so that a change is completed and a daemon survives its terminal. The failed text
+ * is lost. A closed pipe is not an error, because its reader has what it wanted.
+ */
+export function surviveOutputErrors(): void {
+  // Remove the listener limit, because the output of many logs may be waiting for the same stream to drain.
+  for (const stream of [process.stdout, process.stderr])
+    stream.setMaxListeners(0).off("error", onOutputError).on("error", onOutputError);
+}
+
+let hasOutputFailed = false;
+
+function onOutputError({ code, message }: NodeJS.ErrnoException): void {
+  if (code === "EPIPE" || hasOutputFailed) return;
+  hasOutputFailed = true;
+  process.exitCode ||= 1;
+  process.stderr.write(`Cannot write the output: ${message}\n`);
+}
+
+/** For a command that changes nothing and may print without end: exits when the output fails, as in `mesolite logs /web | head`. */
+export function exitOnBrokenPipe(streams: readonly NodeJS.WriteStream[] = [process.stdout, process.stderr]): void {
+  surviveOutputErrors();
+  for (const stream of streams) stream.on("error", () => process.exit());
 }
 
 const escape = "\u001b";

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 // oxlint-disable-next-line no-restricted-imports -- The destinations are new, so none is closed.
 import { pipeline } from "node:stream/promises";
 import { replaceFile } from "@mesolite/runtime/replace-file";
-import { print } from "./print.ts";
+import { exitOnBrokenPipe, print } from "./print.ts";
 
 /** Writes to a file, into a directory, or to standard output (-). An interrupted download leaves an existing file unchanged. */
 export async function saveDownload(
@@ -13,7 +13,11 @@ export async function saveDownload(
   file: string,
   name: string,
 ): Promise<void> {
-  if (file === "-") return pipeline(body, process.stdout, { end: false });
+  if (file === "-") {
+    exitOnBrokenPipe([process.stdout]);
+    for await (const chunk of body) await print(chunk);
+    return;
+  }
   const target = statSync(file, { throwIfNoEntry: false })?.isDirectory() ? join(file, name) : file;
   // A rename would replace a device, a pipe or a link.
   if ((await lstat(target).catch(() => undefined))?.isFile() === false) return pipeline(body, createWriteStream(target));

@@ -3,7 +3,7 @@ import { isPrivateRange, parseRange } from "@mesolite/base";
 import { services } from "@mesolite/cluster/services";
 import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
+import { ignoreHangup } from "../daemon/ignore-hangup.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
 import { contextNote, shutdownMessage, startupMessage } from "./messages.ts";
@@ -108,7 +108,6 @@ function subnet(text: string): string {
 const startGraceMs = 1_000;
 
 async function runUp(options: UpOptions): Promise<void> {
-  ignoreOutputErrors();
   ignoreHangup((line) => writeErr(`  ${line}\n`));
   showProcessName("mesolite");
   process.on("SIGUSR1", () => {}); // Without a handler, SIGUSR1 makes Node open its debugger to every user of the machine.

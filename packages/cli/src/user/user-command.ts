@@ -3,7 +3,6 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { commaList } from "../team/team-options.ts";
 import { addListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { addUser, listUsers, printAgentPassword, printIdentity, removeUser, resetPassword } from "./users.ts";
 
 const rolesHelp = `
@@ -29,10 +28,7 @@ export function addUserCommand(program: Command): void {
     .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
   const subcommand = (name: string, description: string, run: (command: Command) => Promise<void>): Command => {
     const command = addAddresses(user.command(name).description(description));
-    return command.option("--json", "print the result as JSON").action(() => {
-      exitOnBrokenPipe();
-      return report(() => run(command));
-    });
+    return command.option("--json", "print the result as JSON").action(() => report(() => run(command)));
   };
 
   addListingOptions(addAddresses(user.command("list", { isDefault: true })))

@@ -5,7 +5,6 @@ import { addForceOption, addWaitOptions, toMs } from "../apply/wait-options.ts";
 import { addAddresses, type Addresses } from "../cluster/addresses.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { download, exportVolume, importVolume } from "./archives.ts";
 import { listBackups } from "./backups.ts";
@@ -20,7 +19,6 @@ export function addVolumesCommand(program: Command): void {
     .command("volumes")
     .usage("[list] [APP] | COMMAND TARGET")
     .description("List, resize, move, back up, restore and delete volumes")
-    .hook("preSubcommand", exitOnBrokenPipe)
     .addHelpText(
       "after",
       `

@@ -1,15 +1,6 @@
 import { isatty } from "node:tty";
 
 /**
- * Keeps the daemon running if its output fails, for example because the terminal closed, the log collector exited or the disk is
- * full. Without an error listener, Node would exit on the failed write. The failed lines are lost, but later writes are still
- * attempted.
- */
-export function ignoreOutputErrors(): void {
-  for (const stream of [process.stdout, process.stderr]) stream.on("error", () => {});
-}
-
-/**
  * Ignores SIGHUP if the daemon was started with `nohup`, so that the daemon survives when its terminal closes. nohup makes the
  * process ignore SIGHUP, but Node resets that setting at startup, so nohup cannot be detected directly. This function assumes that
  * nohup was used if none of the standard streams is a terminal.
