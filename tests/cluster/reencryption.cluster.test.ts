@@ -6,7 +6,7 @@ import { cluster } from "../../packages/marathon/test/cluster.ts";
 import { silentLog } from "../../packages/runtime/src/index.ts";
 import { SecretBox } from "../../packages/service/src/index.ts";
 
-test("re-encryption covers rotated and pending values and ACME records, skips corrupt ones, and does not disturb concurrent requests", async () => {
+test("re-encryption covers earlier, rotated and pending values and ACME records, skips corrupt ones, and does not disturb concurrent requests", async () => {
   const [oldKey, newKey] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
   const [box, next, c] = [new SecretBox(oldKey), new SecretBox(newKey), cluster(1)];
   const { state } = c.marathon;
@@ -16,6 +16,8 @@ test("re-encryption covers rotated and pending values and ACME records, skips co
   state.secrets.set("db", { name: "db", ...value, changedAt: "then", rotatedOut: [rotated.sealed], pending });
   state.secrets.set("corrupt", { name: "corrupt", ...value, changedAt: "then" });
   state.secrets.set("raced", { name: "raced", ...encryptText(box, "stale", "raced"), changedAt: "then" });
+  const deleted = { name: "gone", version: new Date(c.nowMs).toISOString(), reason: "deleted", endedAtMs: c.nowMs } as const;
+  state.earlierValues.put({ persist: () => {} }, { ...deleted, ...encryptText(box, "deleted", "gone") });
   const raced = { name: "raced", ...encryptText(box, "latest", "raced"), changedAt: "later" };
   state.certificates.acmeAccount = { key: encryptText(box, "account", acmeLabels.account), orderTimesMs: [] };
   const certificate = { directory: "d", pem: key, renewAtMs: 0, expiresAtMs: 0 };
@@ -32,7 +34,7 @@ test("re-encryption covers rotated and pending values and ACME records, skips co
     log: silentLog,
   });
   box.useKeysOf(new SecretBox(newKey, [], [oldKey]));
-  expect(reencryptor.countPending()).toBe(5);
+  expect(reencryptor.countPending()).toBe(6);
   expect(JSON.stringify(c.http("GET", "/v2/secrets").json)).not.toContain("problem");
   reencryptor.start();
   onTestFinished(() => reencryptor.stop());
@@ -51,5 +53,6 @@ test("re-encryption covers rotated and pending values and ACME records, skips co
     ...[host.certificate!.pem, host.order!.key].map((one) => decryptText(next, one, acmeLabels.host("h"))),
     decryptText(next, certificates.acmeAccount!.key, acmeLabels.account),
     decryptText(next, secrets.get("raced")!, "raced"),
-  ]).toEqual(["now", "earlier", "pem", "pem", "account", "latest"]);
+    decryptText(next, c.storedJson(`earlier-values/gone/${deleted.version}`), "gone"),
+  ]).toEqual(["now", "earlier", "pem", "pem", "account", "latest", "deleted"]);
 });

@@ -149,6 +149,9 @@ test("health checks still get the secret after a cluster restart, and it is dele
   for (const path of ["apps/web", "pods/pod"]) await fetch(`${url.marathon}/v2/${path}`, { method: "DELETE" });
   await fetch(`${url.marathon}/v1/jobs/job?stopCurrentJobRuns=true`, { method: "DELETE" });
   await eventually("no file contains the secret", () => filesWithValue().length === 0);
-  expect(await mesolite("secret", "remove", "shop/db")).toBe("0 Secret shop/db removed\n");
+  expect(await mesolite("secret", "remove", "shop/db")).toMatch(/^0 Secret shop\/db removed\n.*secret restore shop\/db/);
+  expect(await mesolite("secret", "history")).toMatch(/shop\/db .* deleted/);
+  expect(await mesolite("secret", "restore", "shop/db")).toMatch(/^0 shop\/db has the value of /);
+  expect(await mesolite("secret", "destroy", "shop/db")).toMatch(/^0 Destroyed /);
   await eventually("no process has the secret", () => processesWith("environ").length === 0);
 });

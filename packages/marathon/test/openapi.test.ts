@@ -113,6 +113,8 @@ it("every route of the core returns a success that matches the document", () => 
   send("PUT", "/v2/secrets/a/b", { value: "x" });
   get("/v2/secrets");
   send("DELETE", "/v2/secrets/a/b");
+  get("/v2/earlier-values");
+  for (const action of ["restore", "destroy"]) send("POST", `/v2/earlier-values/${action}`, { names: ["a/b"] });
 
   change("POST", "/v1/jobs", job);
   change("PUT", "/v1/jobs/j", { ...job, description: "x" });

@@ -294,7 +294,7 @@ describe("the secrets of a release", () => {
     expect([values(c), plan(c, body(value)).apps]).toEqual([["new6"], []]);
   });
 
-  it("return to an earlier value only for the user whose release has replaced it", () => {
+  it("never return to an earlier value, even for the user whose release has replaced it", () => {
     const c = newCluster();
     const applyAs = (principal: string, value: string) => {
       c.principal = principal;
@@ -303,9 +303,7 @@ describe("the secrets of a release", () => {
     };
     expect([applyAs("bob", "one"), applyAs("ann", "two"), applyAs("bob", "one")]).toEqual(["one", "two", "two"]);
     expect(plan(c, body("one")).secrets).toMatchObject([{ change: "keep", changedBy: "ann" }]);
-    expect([applyAs("ann", "one"), applyAs("bob", "two"), applyAs("bob", "three")]).toEqual(["one", "one", "three"]);
-    c.http("PUT", "/v2/secrets/shop/key", { value: "three" });
-    expect(applyAs("bob", "one")).toBe("three");
+    expect([applyAs("ann", "one"), applyAs("bob", "two"), applyAs("bob", "three")]).toEqual(["two", "two", "three"]);
   });
 
   it("do not restart the apps in keep, and neither does their failure", () => {
