@@ -82,6 +82,7 @@ export const causeSchema = union(
         kind: literal("waitsForSecrets"),
         missing: array(string(), "The secrets that are not set."),
         closed: array(string(), "The secrets that Marathon's key cannot decrypt."),
+        deleted: array(string(), "The missing secrets that can return to an earlier value.").optional(),
         text,
       },
       "Some secrets that the tasks need are unavailable.",

@@ -79,6 +79,9 @@ export const projectOriginSchema = object(
     differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
       .max(1000)
       .optional(),
+    definedSecrets: array(name("A name."), "The secrets that hold configs or labels. Their earlier values are not out of date.")
+      .max(1000)
+      .optional(),
     expiresInSeconds: integer(
       "Removes the project with its data after this time. 0 cancels that, and the default changes nothing.",
     )

@@ -201,6 +201,7 @@ const secretPlanSchema = object(
     ),
     changedAt: string("The time at which the stored value was set.").optional(),
     changedBy: string("The principal that set the stored value.").optional(),
+    earlierVersion: string("With `keep`, the version of the earlier value that the request has, for a week.").optional(),
     apps: array(string(), "The apps and pods that start or restart with the value."),
     otherApps: array(string(), "The apps and pods outside the request, whose instances keep the old value."),
   },
@@ -223,6 +224,7 @@ export const planSchema = object(
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),
     secrets: array(secretPlanSchema, "The affected secrets, for `POST /v2/releases`.").optional(),
+    keptVariables: array(string(), "The stored variables that a rollback does not return to their earlier values.").optional(),
     objections: array(objectionSchema, "The harms that make Marathon reject the change if the request has `enforce`.").optional(),
     orphans: array(string(), "The services from other Compose files of the project, which keep running.").optional(),
     undoneReleases: array(

@@ -93,6 +93,7 @@ Secrets and variables
   env set NAME        store a variable of a Compose project; also: env list, env get, env unset, env import
   secret set NAME     set a secret from a prompt, standard input or a file; it cannot be read back
   secret              list secrets and the apps and jobs that use them
+  secret restore NAME return to a replaced or deleted value; also: secret history, secret destroy, and the same for env
 
 Images
   image push NAME     copy an image from this computer to the cluster; also: image list, image remove

@@ -293,6 +293,17 @@ export class MarathonClient {
     remove: (name: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", secretPath(name), options),
   };
 
+  /** What secrets and variables had before they were replaced or deleted. `project` selects variables instead of secrets. */
+  readonly earlierValues = {
+    list: async ({ project, signal }: CallOptions & { readonly project?: string | undefined } = {}): Promise<
+      readonly api.EarlierValue[]
+    > => (await this.connection.get<api.EarlierValueList>("/v2/earlier-values", { signal, query: { project } })).values,
+    restore: (body: api.EarlierValueSelection, options?: CallOptions): Promise<WriteResult<api.EarlierValueList>> =>
+      this.write("POST", "/v2/earlier-values/restore", { ...options, body }),
+    destroy: (body: api.EarlierValueSelection, options?: CallOptions): Promise<WriteResult<api.EarlierValueList>> =>
+      this.write("POST", "/v2/earlier-values/destroy", { ...options, body }),
+  };
+
   /** Apps and pods as targets of traffic, with their addresses and the reasons why they receive no traffic. */
   readonly services = {
     /** `app` limits the list to an app, a pod or a group. */

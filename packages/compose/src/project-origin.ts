@@ -5,6 +5,7 @@ import { appSegmentOf, type ComposeInput, type Project } from "./load-project.ts
 import { entriesOf, field, optionalField, pairsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { environmentOf } from "./service-fields.ts";
+import type { ProjectSecret } from "./service-mounts.ts";
 
 /** The caller identifies the directory, which needs the file system. */
 export interface FileOrigin extends Omit<ProjectOrigin, "checkout" | "repository"> {
@@ -24,7 +25,7 @@ const fieldsOfKeys: Readonly<Record<string, readonly string[]>> = {
   extra_hosts: [parameters],
 };
 
-export function originOf(project: Project, input: ComposeInput): FileOrigin {
+export function originOf(project: Project, input: ComposeInput, secrets: readonly ProjectSecret[]): FileOrigin {
   const { id, root, directory, namedBy } = project;
   const nameOf = (file: string): string => pathInProject(file, project).replace(/^(docker-)?(compose\b.*)\.ya?ml$/, "$2.yaml");
   const files = input.files.map(({ file }) => nameOf(file));
@@ -35,6 +36,7 @@ export function originOf(project: Project, input: ComposeInput): FileOrigin {
   });
   const fixedVolumes = entriesOf(field(root, "volumes")).flatMap(([, volume]) => optionalField(volume, "name", textOf) ?? []);
   const differing = [...(input.stored ?? [])].flatMap(([name, value]) => (project.variables(name) === value ? [] : name));
+  const definedSecrets = secrets.flatMap(({ name, isDefined }) => (isDefined ? name : []));
   return {
     directory,
     namedBy,
@@ -42,6 +44,7 @@ export function originOf(project: Project, input: ComposeInput): FileOrigin {
     fixedVolumes,
     services: Object.fromEntries(services),
     ...(differing.length > 0 && { differingVariables: differing }),
+    ...(definedSecrets.length > 0 && { definedSecrets }),
   };
 }
 

@@ -20,6 +20,8 @@ export interface ProjectSecret {
   readonly name: string;
   /** `generated` stands for a random value, which is stored only if the secret does not exist. */
   readonly value: Uint8Array | "generated";
+  /** Whether it holds a config or labels, rather than one of the project's `secrets`. */
+  readonly isDefined?: boolean;
 }
 
 export interface ServiceMounts {
@@ -146,7 +148,7 @@ export function serviceMountsOf(
   function addFile(containerPath: string, { name, value }: StoredFile, isConfig: boolean, secretFile?: object): void {
     secrets.set(name, { source: name });
     volumes.push({ containerPath, secret: name, ...(secretFile && { secretFile }) });
-    if (value) stored.push({ name, value });
+    if (value) stored.push({ name, value, ...(isConfig && { isDefined: true }) });
     if (value && value !== "generated" && isConfig) configs.push(value);
   }
 

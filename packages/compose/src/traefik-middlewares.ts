@@ -107,7 +107,10 @@ function basicAuth(options: Options, { id }: Project, name: string): Effects | u
   if (lines.length === 0 || !lines.every((line) => hashedUser.test(line)) || !hasOnly(options, ["removeheader"]))
     return undefined;
   const secret = `${id.slice(1)}/traefik/${name.replace(/[^\w-]/g, "_")}`;
-  return { basicAuth: { secret, ...(realm && { realm }) }, users: { name: secret, value: Buffer.from(lines.join("\n")) } };
+  return {
+    basicAuth: { secret, ...(realm && { realm }) },
+    users: { name: secret, value: Buffer.from(lines.join("\n")), isDefined: true },
+  };
 }
 
 function forwardAuth(options: Options, { services }: Project): Effects | undefined {

@@ -143,7 +143,7 @@ test("stores the users of basicAuth, and maps the port of the service that forwa
     },
     { container: { portMappings: [{ name: "port-91" }] } },
   ]);
-  expect(secrets).toEqual([{ name: "shop/traefik/x", value: Buffer.from(user) }]);
+  expect(secrets).toEqual([{ name: "shop/traefik/x", isDefined: true, value: Buffer.from(user) }]);
 });
 
 describe("the labels are left alone", () => {

@@ -12,6 +12,7 @@ export function rejectionOnFullDisk(request: ApiRequestEvent, shortage: string |
 
 function onlyRemoves({ method, path, body }: ApiRequestEvent): boolean {
   if (method === "DELETE") return true;
-  if (method === "POST") return /^\/v2\/tasks\/delete\/?$|^\/v1\/jobs\/.+\/actions\/stop\/?$/.test(path);
+  if (method === "POST")
+    return /^\/v2\/(tasks\/delete|earlier-values\/destroy)\/?$|^\/v1\/jobs\/.+\/actions\/stop\/?$/.test(path);
   return path.startsWith("/v2/apps/") && JSON.stringify(body) === '{"instances":0}';
 }

@@ -14,7 +14,7 @@ const [maxBatchLength, minLength] = [2 ** 17, 2 ** 12];
 
 interface Parts {
   readonly box: SecretBox;
-  readonly state: () => Pick<MarathonState, "secrets" | "certificates">;
+  readonly state: () => Pick<MarathonState, "secrets" | "earlierValues" | "certificates">;
   readonly embedded: EmbeddedBlobs | undefined;
   readonly onKeysChanged: (keyIds: readonly string[]) => void;
   /** Resolves when the records are durable. */
@@ -82,7 +82,7 @@ export class Reencryptor {
   }
 
   *#candidates(): Generator<Candidate> {
-    const { secrets, certificates } = this.#parts.state();
+    const { secrets, earlierValues, certificates } = this.#parts.state();
     for (const [name, record] of secrets) {
       const values = [
         record,
@@ -90,6 +90,10 @@ export class Reencryptor {
         ...(record.rotatedOut ?? []).map((sealed) => ({ sealed })),
       ];
       yield { kind: "secret", name, record, label: name, values };
+    }
+    for (const record of earlierValues.all()) {
+      const { name, sealed, keyId } = record;
+      if (sealed !== undefined) yield { kind: "earlierValue", name, record, label: name, values: [{ sealed, keyId }] };
     }
     for (const [name, record] of certificates.acmeHosts) {
       const values = [record.certificate?.pem, record.order?.key].flatMap((one) => one ?? []);

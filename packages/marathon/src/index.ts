@@ -4,6 +4,7 @@ export * from "./marathon.ts";
 export * from "./state/marathon-state.ts";
 export { withSecretValues } from "./secrets/secret-values.ts";
 export type { Reencryption, SecretSeal, StoredSecret } from "./model/stored-secret.ts";
+export { type StoredEarlierValue, versionOf } from "./model/earlier-value.ts";
 export type * from "./model/acme-records.ts";
 export { maxEntriesPerKind } from "./state/app-histories.ts";
 export { certificateId } from "./state/certificate-state.ts";
@@ -41,6 +42,7 @@ export { oldFrameworkId, type Takeover, takeOver } from "./takeover/take-over.ts
 export { isInUse, storeOfTakeover } from "./takeover/store-of-takeover.ts";
 export { BackupReader, backupText, isBackedUp } from "./backup/backup-lines.ts";
 export { withCurrentTasks } from "./backup/with-current-tasks.ts";
+export { withCurrentValues } from "./backup/with-current-values.ts";
 export { restoredStore } from "./backup/restored-store.ts";
 export {
   maxRestoreBytes,

@@ -36,6 +36,7 @@ import { onHostPathsChecked } from "./scheduler/host-paths-checked.ts";
 import { onNetworkChanged } from "./scheduler/network-changed.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
 import { onVolumesMeasured } from "./scheduler/volumes-measured.ts";
+import { pruneEarlierValues, resumeEarlierValues } from "./secrets/keep-earlier-values.ts";
 import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
 import { continueIndexingClaims, republishNetworks, startIndexingClaims } from "./services/publish-services.ts";
 import { resumeEndpoints } from "./services/resume-endpoints.ts";
@@ -225,6 +226,7 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
   }
   resumeScheduledApps(turn);
   resumeExpiries(turn);
+  resumeEarlierValues(turn);
   setCronTimer(turn);
   resumeDrains(turn);
   turn.persist(storeKeys.root, state.root.version);
@@ -291,6 +293,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "expiryDue":
     case "isolationDue":
       return queueChange(changes, turn, timer);
+    case "earlierValuesDue":
+      return pruneEarlierValues(turn, timer.group);
     case "deploymentOverdue":
       return rollBackOverdue(changes, turn, timer.deploymentId);
     case "pauseEnded":

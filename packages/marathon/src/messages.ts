@@ -190,6 +190,8 @@ export type MarathonTimer =
   /** A volume operation may retry, or has reached a timeout. */
   | { readonly kind: "volumeOperationCheck" }
   | { readonly kind: "expiryDue"; readonly id: string }
+  /** Earlier values of secrets and variables in a top-level group may have expired, or exceed a limit. */
+  | { readonly kind: "earlierValuesDue"; readonly group: string }
   | { readonly kind: "isolationDue"; readonly deploymentId: string }
   /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }

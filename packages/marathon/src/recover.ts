@@ -28,6 +28,7 @@ import { newKillState } from "./state/kill-state.ts";
 import { newKnownAgents } from "./state/known-agents.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
 import { MatchProgress } from "./state/match-progress.ts";
+import { EarlierValues } from "./state/earlier-values.ts";
 import { newCounters } from "./state/metrics.ts";
 import { newMoveState } from "./state/move-state.ts";
 import { ProjectState } from "./state/project-state.ts";
@@ -108,6 +109,7 @@ export function recoverState(
     jobs: recoverJobs(all, config),
     reencryptions: new Map(),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
+    earlierValues: new EarlierValues(all(storeKeys.earlierValues)),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),

@@ -68,6 +68,9 @@ export const storeKeys = {
   jobHistory: (id: string): string => `job-history/${id}`,
   jobRun: (specId: string): string => `job-runs${specId}`,
   secret: (name: string): string => `secrets/${name}`,
+  earlierValues: "earlier-values/",
+  earlierValue: ({ name, version }: { readonly name: string; readonly version: string }): string =>
+    `earlier-values/${name}/${version}`,
   /** The server writes the records of the artifact store. The core does not read them. */
   artifact: (id: string): string => `artifacts/${id}`,
   artifactRelease: (id: string): string => `artifact-releases/${id}`,

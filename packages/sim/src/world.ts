@@ -122,7 +122,8 @@ export class World {
   readonly #following = new FollowingData(this.copies);
   /** Undefined if the cluster has no service watchers. */
   readonly endpoints: DrainedEndpoints | undefined;
-  readonly backups = new MarathonBackups(() => {
+  readonly backups = new MarathonBackups((isRawCopy) => {
+    if (isRawCopy) this.clients.secrets?.allowReturn();
     this.watch.restored();
     this.copies.restored();
     this.endpoints?.restored();
@@ -468,6 +469,7 @@ export class World {
         if (node === this.leadingMarathon) {
           this.watch.leaderStepped(node.marathon.state, event);
           if (this.clients.autoscale) this.watch.autoscaling.stepped(node.marathon.state, event, this.queue.nowMs);
+          this.clients.secrets?.leaderStepped(node.marathon.state);
           this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
         }
         if (this.#marathonConfig.network) this.members.stepped(node.marathon.state);

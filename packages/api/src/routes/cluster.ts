@@ -7,7 +7,13 @@ import { dryRun, embed, force, type Operation, optionalText } from "../operation
 import { queueSchema } from "../queue.ts";
 import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "../rebalance.ts";
 import { array, boolean, enumOf, integer, string } from "../schema.ts";
-import { secretListSchema, secretSchema, secretValueSchema } from "../secrets.ts";
+import {
+  earlierValueListSchema,
+  earlierValueSelectionSchema,
+  secretListSchema,
+  secretSchema,
+  secretValueSchema,
+} from "../secrets.ts";
 import { networkListSchema } from "../networks.ts";
 import { portPlanRequestSchema, portPlanSchema, serviceListSchema, serviceResponseSchema } from "../service-status.ts";
 import { serviceWatcherListSchema } from "../services.ts";
@@ -38,6 +44,29 @@ export const clusterOperations = {
     query: { force: force.describe("Deletes the secret even if apps or jobs use it.") },
     responses: { 204: { description: "The secret was deleted." } },
     errors: { 404: ["secretNotFound"], 409: ["inUse"] },
+  },
+  listEarlierValues: {
+    method: "GET",
+    path: "/v2/earlier-values",
+    summary: "List when and by whom secrets or variables were replaced or deleted in the last week",
+    query: { project: string("Lists the variables of this project or pattern, instead of the secrets.").optional() },
+    responses: { 200: returns(earlierValueListSchema) },
+  },
+  restoreEarlierValues: {
+    method: "POST",
+    path: "/v2/earlier-values/restore",
+    summary: "Set secrets or variables to an earlier value",
+    body: json(earlierValueSelectionSchema),
+    responses: { 200: returns(earlierValueListSchema, "The values that are current again.") },
+    errors: { 404: ["notFound"], 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
+  },
+  destroyEarlierValues: {
+    method: "POST",
+    path: "/v2/earlier-values/destroy",
+    summary: "Destroy earlier values of secrets or variables now",
+    body: json(earlierValueSelectionSchema),
+    responses: { 200: returns(earlierValueListSchema, "The destroyed values.") },
+    errors: { 404: ["notFound"], 422: ["invalidField", "validationFailed"] },
   },
 
   listCertificates: {

@@ -4,7 +4,7 @@ import { joined } from "../explain/layout.ts";
 import { cleanText } from "../terminal/print.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { readableDifferences, summarized } from "./readable-differences.ts";
-import { secretLines, secretReasons } from "./secret-lines.ts";
+import { keptVariableLines, secretLines, secretReasons } from "./secret-lines.ts";
 
 /** Formats the result of a dry run. With `isBrief`, it omits the placement and the steps, which the deployment is about to show. */
 export function planReport(plan: Plan, { isBrief = false } = {}): string {
@@ -12,6 +12,7 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
   if (apps.length + groups.length + secrets.length === 0) return "Nothing would change.\n";
   const lines = [
     ...secrets.map(secretLines),
+    ...keptVariableLines(plan).map((line) => [line]),
     ...groups.map(groupLines),
     ...apps.map((app) => appLines(app, secretReasons(secrets, app.id), isBrief)),
     ...policyLines(apps).map((line) => [line]),

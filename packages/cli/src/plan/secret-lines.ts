@@ -2,7 +2,7 @@ import type { Plan, SecretPlan } from "@mesolite/api";
 
 /** Describes what a release does with a secret. */
 export function secretLines(secret: SecretPlan): readonly string[] {
-  const { name, change, changedAt = "", changedBy, otherApps } = secret;
+  const { name, change, changedAt = "", changedBy, earlierVersion, otherApps } = secret;
   const set = `${changedBy ?? "was"} set on ${changedAt.slice(0, 16).replace("T", " at ")} UTC`;
   const texts: Readonly<Record<SecretPlan["change"], string>> = {
     create: "new",
@@ -10,11 +10,19 @@ export function secretLines(secret: SecretPlan): readonly string[] {
     keep: `your copy is OUT OF DATE and is not used. The cluster keeps the value that ${set}`,
     refresh: `some instances do not have the value that ${set}`,
   };
+  const remedy = earlierVersion === undefined ? `set ${name}` : `restore ${name} --to ${earlierVersion}`;
   return [
     `Secret ${name}: ${texts[change]}`,
-    ...(change === "keep" ? [`  Update your copy, or return to its value with "mesolite secret set ${name}"`] : []),
+    ...(change === "keep" ? [`  Update your copy, or return to its value with "mesolite secret ${remedy}"`] : []),
     ...(change === "update" ? otherApps : []).map((id) => `  ${id} also uses it, and keeps the old value until it is restarted`),
   ];
+}
+
+/** Describes the stored variables that a rollback leaves alone. */
+export function keptVariableLines({ keptVariables = [] }: Plan): readonly string[] {
+  return keptVariables.map(
+    (name) => `Variable ${name} keeps its value. To undo that too, run "mesolite env restore ${name}" and apply`,
+  );
 }
 
 /** Returns a line for each secret that restarts an app. */

@@ -6,6 +6,7 @@ import { change, marathonAt, required } from "../cluster/request.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { consentsOf, requireConsent } from "../plan/objections.ts";
 import { planReport } from "../plan/plan-report.ts";
+import { keptVariableLines } from "../plan/secret-lines.ts";
 import { CommandError } from "../report.ts";
 import { type Listing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
@@ -74,6 +75,7 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
       ? `Rolling back ${id} to release ${to}. Data stays as it is, and no migration runs.\n${report}\n`
       : `${id} already has the definitions of release ${to}. The next rollback goes further back.\n`,
   );
+  if (planned.apps.length === 0) for (const line of keptVariableLines(planned)) await print(`${line}\n`);
   const undone = releases.filter(({ number, outcome }) => number > Number(to) && outcome === "succeeded");
   for (const name of new Set(undone.flatMap(({ secrets }) => secrets))) await print(`Secret ${name} keeps its current value\n`);
   requireConsent(planned, options);

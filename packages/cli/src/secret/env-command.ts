@@ -10,6 +10,7 @@ import { resolveProject } from "../compose/resolve-service.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { addEarlierValueCommands } from "./earlier-values.ts";
 import { readValue } from "./read-value.ts";
 
 type Options = Addresses & ListingOptions & { readonly projectName?: string };
@@ -17,7 +18,9 @@ type Options = Addresses & ListingOptions & { readonly projectName?: string };
 export function addEnvCommand(program: Command): void {
   const env = program
     .command("env")
-    .usage("[list] | set NAME[=VALUE]... | get NAME | unset NAME... | import [FILE]")
+    .usage(
+      "[list] | set NAME[=VALUE]... | get NAME | unset NAME... | import [FILE] | history | restore NAME... | destroy NAME...",
+    )
     .description("Manage the variables that the cluster stores for a Compose project, in place of its .env file");
   const add = (
     usage: string,
@@ -37,6 +40,7 @@ export function addEnvCommand(program: Command): void {
   add("get <name>", "print a value", get);
   add("unset <names...>", "delete variables", (id, unset, options) => store(id, { unset }, options)).alias("remove");
   add("import [file]", "set all variables of an env file; the default is .env, and - reads standard input", importFile);
+  addEarlierValueCommands(add);
 }
 
 function rejectionText({ code, body }: ClientError): string {
@@ -96,4 +100,5 @@ async function store(id: string, change: VariableChange, { marathon }: Options):
   const isNew = !id.endsWith("*") && deployed?.every((project) => project.id !== id);
   const done = change.set ? `Stored ${Object.keys(change.set).join(", ")} for` : `Deleted ${change.unset?.join(", ")} from`;
   await print(`${done} ${id}${isNew ? ", which is not deployed yet" : ". This takes effect with its next apply"}\n`);
+  if (change.unset) writeErr(`To undo this within a week: mesolite env restore ${change.unset.join(" ")} -p '${id}'\n`);
 }

@@ -4,7 +4,7 @@ import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, required } from "../cluster/request.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
-import { print } from "../terminal/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { readValue } from "./read-value.ts";
 
 export function listSecrets(options: Addresses & ListingOptions): Promise<void> {
@@ -57,6 +57,7 @@ export async function setSecret(name: string, file: string | undefined, addresse
 export async function removeSecret(name: string, { force, ...addresses }: Addresses & { readonly force?: true }): Promise<void> {
   await secretRequest(marathonAt(addresses.marathon).secrets.remove(name, { force }));
   await print(`Secret ${name} removed\n`);
+  writeErr(`To undo this within a week: mesolite secret restore ${name}\n`);
 }
 
 function bodyOf(value: Buffer): SecretInput {

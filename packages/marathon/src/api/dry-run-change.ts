@@ -123,6 +123,7 @@ function* planResponse(
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     ...additions,
     undoneReleases: plans.length > 0 ? additions.undoneReleases : undefined,
+    keptVariables: update.keptVariables.length > 0 ? update.keptVariables : undefined,
     objections,
     excluded,
     problem: problemDetail?.problem,

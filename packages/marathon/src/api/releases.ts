@@ -115,7 +115,8 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
   const { definitions, keep, secrets, projects: origins = {}, steps } = request.body as SealedRelease;
-  const sent = secrets.map((one) => ({ ...one, principal: request.principal }));
+  const defined = new Set(Object.values(origins).flatMap(({ definedSecrets = [] }) => definedSecrets));
+  const sent = secrets.map((one) => ({ ...one, isDefined: defined.has(one.name) }));
   const ids = (definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id);
   const projects = new Map(Object.entries(origins));
   const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));

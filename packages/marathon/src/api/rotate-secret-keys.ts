@@ -17,7 +17,7 @@ export function onSecretKeysChanged(turn: Turn, keyIds: readonly string[]): void
 
 /** Replaces only the ciphertexts that are still stored, because a client may have changed the record in the meantime. */
 export function storeReencryption(turn: Turn, change: Reencryption): void {
-  const { secrets, certificates, reencryptions } = turn.state;
+  const { secrets, earlierValues, certificates, reencryptions } = turn.state;
   const { kind, name, keyId } = change;
   const convert = <T extends Encrypted>(value: T): T => {
     const sealed = reencrypted(change, value.sealed);
@@ -34,6 +34,11 @@ export function storeReencryption(turn: Turn, change: Reencryption): void {
     reencryptions.set(name, change);
     certificates.revision++;
     turn.persist(storeKeys.secret(name), converted);
+  } else if (kind === "earlierValue") {
+    for (const value of earlierValues.of(name)) {
+      const sealed = reencrypted(change, value.sealed);
+      if (sealed !== value.sealed) earlierValues.put(turn, { ...value, sealed, keyId });
+    }
   } else if (kind === "acmeHost" && host) {
     const certificate = host.certificate && { ...host.certificate, pem: convert(host.certificate.pem) };
     const order = host.order && { ...host.order, key: convert(host.order.key) };

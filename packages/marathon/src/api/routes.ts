@@ -14,6 +14,7 @@ import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
 import { listCertificates, resetCertificateDelay } from "./certificates.ts";
 import { deleteDeployment, listDeployments, promoteDeployment } from "./deployments.ts";
+import { destroyEarlierValues, listEarlierValues, readSelection, restoreEarlierValues } from "./earlier-values.ts";
 import { deleteEvacuation, getEvacuation, listEvacuations, putEvacuation } from "./evacuations.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
 import { explainApp, explainJob } from "./explain.ts";
@@ -197,6 +198,9 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listSecrets: { read: listSecrets },
   putSecret: { write: putSecret, sealBody },
   deleteSecret: { write: deleteSecret },
+  listEarlierValues: { read: listEarlierValues },
+  restoreEarlierValues: { write: restoreEarlierValues, sealBody: readSelection },
+  destroyEarlierValues: { write: destroyEarlierValues, sealBody: readSelection },
   listCertificates: { read: listCertificates },
   resetCertificateDelay: { write: resetCertificateDelay },
   listNetworks: { read: listNetworks },

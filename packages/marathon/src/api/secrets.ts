@@ -16,6 +16,7 @@ import {
   type SecretSeal,
   type StoredSecret,
 } from "../model/stored-secret.ts";
+import { variableOf } from "../model/variables.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -36,9 +37,6 @@ import type { Params, Read, Write } from "./request.ts";
  * sends the task's secrets to the agent.
  */
 export const maxBytes = 64 * 1024;
-
-/** A variable is stored as the secret `PROJECT/.env/NAME`. No request can give a secret such a name, or pass one to a task. */
-export const variableInfix = "/.env/";
 
 /** Encrypts the secrets in the body of a write, before it reaches the core. */
 export type SealBody = (
@@ -67,14 +65,21 @@ export function sealValue(
   if (!seal) return err({ kind: "conflict", code: "featureDisabled", message: noKey });
   const unusable = seal.certificateProblem?.(value.value, name);
   if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
-  const sealed = encodeBase64(seal.encrypt(value.value, name));
+  return ok(sealBytes(state, name, value.value, seal));
+}
+
+export function sealBytes(state: MarathonState, name: string, value: Uint8Array, seal: SecretSeal): SealedValue {
+  const sealed = encodeBase64(seal.encrypt(value, name));
   const stored = state.secrets.get(name);
   const known =
     stored && (stored.keyId === seal.keyId || canDecrypt(state, stored))
       ? [stored.sealed, stored.pending?.sealed ?? [], stored.rotatedOut ?? []].flat()
       : [];
-  const sameAs = known.find((one) => one.length === sealed.length && (one === sealed || seal.matches?.(one, value.value, name)));
-  return ok({ sealed, keyId: seal.keyId, sameAs });
+  const isSame = (one = ""): boolean => one.length === sealed.length && (one === sealed || !!seal.matches?.(one, value, name));
+  const sameAs = known.find(isSame);
+  const earlier = variableOf(name) || (stored && sameAs === stored.sealed) ? [] : state.earlierValues.of(name);
+  const earlierVersion = earlier.find((one) => one.reason !== "discarded" && isSame(one.sealed))?.version;
+  return { sealed, keyId: seal.keyId, sameAs, earlierVersion };
 }
 
 export const noKey =
@@ -97,7 +102,7 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
 
 export const listSecrets: Read = (state, _params, request) => {
   const names = [...state.secrets.keys()]
-    .filter((name) => !name.includes(variableInfix) && !forbidden(state, request, "view_apps", secretPath(name)))
+    .filter((name) => !variableOf(name) && !forbidden(state, request, "view_apps", secretPath(name)))
     .sort();
   const users = usersBySecret(state, request);
   const { seal } = request;
@@ -119,14 +124,18 @@ export const putSecret: Write = (turn, [name = ""], request) => {
 };
 
 /** The result has no pending value, so no outcome of a release in progress reverts the request. */
-function withValue({ state, timestamp, principal }: Turn, name: string, { sealed, keyId, sameAs }: SealedValue): StoredSecret {
+export function withValue(
+  { state, timestamp, principal }: Turn,
+  name: string,
+  { sealed, keyId, sameAs }: SealedValue,
+): StoredSecret {
   const old = state.secrets.get(name);
   const next = { name, sealed, keyId, changedAt: timestamp, changedBy: principal };
   if (!old) return next;
   const same = reencrypted(state.reencryptions.get(name), sameAs);
   const replaced = [old.rotatedOut ?? [], old.sealed, old.pending?.sealed ?? []].flat().filter((one) => one !== same);
   const isInProject = (app: App): boolean => isComposeService(app) && namedSecrets(app).includes(name);
-  const isRemembered = replaced.length > 0 && [...state.root.apps.values()].some(isInProject);
+  const isRemembered = replaced.length > 0 && !variableOf(name) && [...state.root.apps.values()].some(isInProject);
   const rotatedOut = isRemembered ? remembered(replaced) : undefined;
   if (old.sealed === same)
     return {
@@ -134,7 +143,6 @@ function withValue({ state, timestamp, principal }: Turn, name: string, { sealed
       changedAt: timestamp,
       valueSince: old.valueSince ?? old.changedAt,
       rotatedOut: rotatedOut ?? old.rotatedOut,
-      releasedBy: undefined,
       pending: undefined,
     };
   return { ...next, rotatedOut, release: old.pending?.sealed === same ? old.pending?.release : undefined };

@@ -1,44 +1,25 @@
 /** The variables of projects. The CLI fills them into the Compose files, so a caller who may change a project can read them. */
 import { type Variable, variableChangeSchema, type VariableList } from "@mesolite/api";
 import { err, ok } from "@mesolite/base";
-import { decodeUtf8, encodeBase64, encodeUtf8 } from "@mesolite/wire";
+import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { forgetSecret, storeSecret } from "../deployments/settle-secrets.ts";
-import type { StoredSecret } from "../model/stored-secret.ts";
-import { forbidden } from "../permissions/permissions.ts";
+import type { SealedValue, StoredSecret } from "../model/stored-secret.ts";
+import { storedNameOf, variablesOf } from "../model/variables.ts";
+import { type Caller, forbidden } from "../permissions/permissions.ts";
+import type { Forbidden, Refusal } from "../refusal.ts";
 import { absoluteId, parentId } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Read, Write } from "./request.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
-import { maxBytes, noKey, type SealBody, variableInfix } from "./secrets.ts";
+import { maxBytes, noKey, type SealBody, sealBytes, withValue } from "./secrets.ts";
 
 /** The values of a project are encrypted and decrypted without a pause. */
 const limits = { count: 500, sealedLength: 2 ** 20 };
 
 interface SealedChange {
-  readonly set: readonly Pick<StoredSecret, "name" | "sealed" | "keyId">[];
+  readonly set: readonly (SealedValue & { readonly name: string })[];
   readonly unset: readonly string[];
-}
-
-const storedName = (owner: string, name: string): string => owner.slice(1) + variableInfix + name;
-
-/** A project's own variable comes before that of a pattern, and a longer pattern before a shorter one. */
-function variablesOf(
-  { secrets }: MarathonState,
-  id: string,
-): ReadonlyMap<string, { readonly owner: string; readonly secret: StoredSecret }> {
-  const rankOf = (owner: string | undefined): number =>
-    owner === id
-      ? Infinity
-      : owner?.endsWith("*") && parentId(owner) === parentId(id) && id.startsWith(owner.slice(0, -1))
-        ? owner.length
-        : 0;
-  const found = new Map<string, { owner: string; secret: StoredSecret }>();
-  for (const secret of secrets.values()) {
-    const [path, name] = secret.name.split(variableInfix);
-    if (name !== undefined && rankOf(`/${path}`) > rankOf(found.get(name)?.owner)) found.set(name, { owner: `/${path}`, secret });
-  }
-  return found;
 }
 
 export const listVariables: Read = (state, [path = ""], request) => {
@@ -48,7 +29,9 @@ export const listVariables: Read = (state, [path = ""], request) => {
   const mayChange = !forbidden(state, request, "update_apps", id);
   const hasValues = mayChange && flag(request.query, "values");
   const variables: Variable[] = [];
-  for (const [name, { owner, secret }] of [...variablesOf(state, id)].sort(([a], [b]) => (a < b ? -1 : 1))) {
+  for (const [name, { owner, record: secret }] of [...variablesOf(state.secrets.values(), id)].sort(([a], [b]) =>
+    a < b ? -1 : 1,
+  )) {
     const bytes = hasValues ? request.seal?.decrypt?.(secret.sealed, secret.name) : undefined;
     if (hasValues && !bytes)
       return refusalResponse({
@@ -60,7 +43,7 @@ export const listVariables: Read = (state, [path = ""], request) => {
   return json<VariableList>({ variables, mayChange });
 };
 
-export const sealVariables: SealBody = ([path = ""], body, seal) => {
+export const sealVariables: SealBody = ([path = ""], body, seal, state) => {
   const rejected = (message: string): ReturnType<SealBody> => err(refusalResponse({ kind: "unprocessable", message }));
   const [owner, read] = [absoluteId(path), readJson(variableChangeSchema, body)];
   if (owner.length > 200 || !/^(\/[a-z\d][a-z\d.-]*)+\*?$/.test(owner))
@@ -76,20 +59,19 @@ export const sealVariables: SealBody = ([path = ""], body, seal) => {
       return rejected("A name has up to 200 letters, digits and underscores, and does not start with a digit");
     if (/^COMPOSE_(?!PROFILES$)/.test(variable))
       return rejected(`${variable} selects the project or its files, so it cannot be stored in one`);
-    const [name, bytes] = [storedName(owner, variable), encodeUtf8(value)];
+    const [name, bytes] = [storedNameOf(owner, variable), encodeUtf8(value)];
     if (bytes.length > maxBytes) return rejected(`The value of ${variable} exceeds ${maxBytes} bytes`);
-    sealed.push({ name, sealed: encodeBase64(seal.encrypt(bytes, name)), keyId: seal.keyId });
+    sealed.push({ name, ...sealBytes(state, name, bytes, seal) });
   }
   return ok({ set: sealed, unset } satisfies SealedChange);
 };
 
 export const changeVariables: Write = (turn, [path = ""], request) => {
-  const { state, timestamp: changedAt, principal: changedBy } = turn;
+  const { state } = turn;
   const [id, { set, unset }] = [absoluteId(path), request.body as SealedChange];
-  // A token for previews must not change what the other previews get.
-  const refusal = forbidden(state, request, "update_apps", id.endsWith("*") ? parentId(id) : id);
-  if (refusal) return refusalResponse(refusal);
-  const known = variablesOf(state, id);
+  const denial = forbiddenVariableChange(state, request, id);
+  if (denial) return refusalResponse(denial);
+  const known = variablesOf(state.secrets.values(), id);
   const missing = unset.find((name) => known.get(name)?.owner !== id);
   if (missing !== undefined) {
     const owner = known.get(missing)?.owner;
@@ -98,14 +80,28 @@ export const changeVariables: Write = (turn, [path = ""], request) => {
       message: owner ? `${missing} belongs to ${owner}` : `${id} has no variable ${missing.slice(0, 200)}`,
     });
   }
-  const kept = [...known].flatMap(([name, { owner, secret }]) => (owner === id && !unset.includes(name) ? secret : []));
-  const lengths = [...new Map([...kept, ...set].map(({ name, sealed }) => [name, sealed.length])).values()];
-  if (lengths.length > limits.count || lengths.reduce((sum, length) => sum + length, 0) > limits.sealedLength)
-    return refusalResponse({
-      kind: "conflict",
-      message: `A project can have ${limits.count} variables with about 700 KiB in total`,
-    });
-  for (const name of unset) forgetSecret(turn, storedName(id, name));
-  for (const one of set) storeSecret(turn, { ...one, changedAt, changedBy });
+  const refusal = variableLimitRefusal(state, id, set, unset);
+  if (refusal) return refusalResponse(refusal);
+  for (const name of unset) forgetSecret(turn, storedNameOf(id, name));
+  for (const one of set) storeSecret(turn, withValue(turn, one.name, one));
   return { status: 204 };
 };
+
+/** A token for previews must not change what the other previews get. */
+export function forbiddenVariableChange(state: MarathonState, caller: Caller, owner: string): Forbidden | undefined {
+  return forbidden(state, caller, "update_apps", owner.endsWith("*") ? parentId(owner) : owner);
+}
+
+export function variableLimitRefusal(
+  { secrets }: MarathonState,
+  id: string,
+  set: readonly Pick<StoredSecret, "name" | "sealed">[],
+  unset: readonly string[],
+): Refusal | undefined {
+  const kept = [...variablesOf(secrets.values(), id)].flatMap(([name, { owner, record }]) =>
+    owner === id && !unset.includes(name) ? record : [],
+  );
+  const lengths = [...new Map([...kept, ...set].map(({ name, sealed }) => [name, sealed.length])).values()];
+  if (lengths.length <= limits.count && lengths.reduce((sum, length) => sum + length, 0) <= limits.sealedLength) return undefined;
+  return { kind: "conflict", message: `A project can have ${limits.count} variables with about 700 KiB in total` };
+}

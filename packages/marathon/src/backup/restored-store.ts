@@ -7,6 +7,7 @@ import type { EvacuationRecord } from "../state/evacuation-state.ts";
 import { type NamedVolumeRecord, retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { type Contents, isSameStore, keysWith, read, records } from "./stored-records.ts";
+import { withCurrentValues } from "./with-current-values.ts";
 
 /**
  * Returns the contents of the store after a backup is restored over it. A restore rolls back the definitions, but it cannot roll
@@ -14,7 +15,7 @@ import { type Contents, isSameStore, keysWith, read, records } from "./stored-re
  * only if it is still pending, and if the backup does not have an instance that uses those volumes.
  */
 export function restoredStore(current: Contents, saved: Contents, nowMs: number): Contents {
-  const backup = withoutOldCopies(current, saved);
+  const backup = withoutOldCopies(current, withCurrentValues(current, saved, nowMs));
   const result = new Map(backup);
   const put = (key: string, record: unknown): void => void result.set(key, encodeUtf8(JSON.stringify(record)));
   // Without its framework ID, Marathon would register as a new framework and leave the current tasks running. The ID in a store

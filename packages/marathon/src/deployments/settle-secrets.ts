@@ -3,6 +3,7 @@ import type { DeploymentPlan } from "../model/deployment.ts";
 import { type PendingValue, remembered, type StoredSecret } from "../model/stored-secret.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
 import { namedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
+import { keepEarlierValues } from "../secrets/keep-earlier-values.ts";
 import { getsPending, type PendingSecret, pendingSecrets } from "../secrets/pending-secrets.ts";
 import { completionOf } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -11,6 +12,8 @@ import { log, type Turn } from "../turn.ts";
 import { healthOf } from "../versions/version-health.ts";
 
 export function storeSecret(turn: Turn, secret: StoredSecret): void {
+  const before = turn.state.secrets.get(secret.name);
+  if (before) keepEarlierValues(turn, before, secret);
   turn.state.secrets.set(secret.name, secret);
   turn.state.certificates.revision++;
   turn.persist(storeKeys.secret(secret.name), secret);
@@ -20,10 +23,9 @@ export function storeSecret(turn: Turn, secret: StoredSecret): void {
 export function storePending(turn: Turn, secret: StoredSecret, pending: PendingValue): void {
   const { sealed, keyId, changedBy, release, awaits } = pending;
   if (awaits.length > 0) return storeSecret(turn, { ...secret, pending });
-  // Without authentication, an outdated file cannot be told from a deliberate return to its value.
-  const rotatedOut = changedBy === undefined ? undefined : remembered([...(secret.rotatedOut ?? []), secret.sealed]);
+  const rotatedOut = remembered([...(secret.rotatedOut ?? []), secret.sealed]);
   const { name } = secret;
-  storeSecret(turn, { name, sealed, keyId, changedAt: turn.timestamp, changedBy, release, rotatedOut, releasedBy: changedBy });
+  storeSecret(turn, { name, sealed, keyId, changedAt: turn.timestamp, changedBy, release, rotatedOut });
 }
 
 export function settleSecretsOfFinished(turn: Turn, deploymentId: string): void {
@@ -95,6 +97,8 @@ export function discardPending(turn: Turn, secrets: readonly PendingSecret[]): v
 
 export function forgetSecret(turn: Turn, name: string): void {
   const { state } = turn;
+  const before = state.secrets.get(name);
+  if (before) keepEarlierValues(turn, before, undefined);
   state.secrets.delete(name);
   state.reencryptions.delete(name);
   state.certificates.revision++;

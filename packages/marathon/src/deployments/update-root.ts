@@ -45,6 +45,7 @@ import { deferIsolation, inheritedIsolation } from "./deferred-isolation.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { followCopies, interruptedCopies, interruptionRefusal } from "./follow-copies.ts";
 import { addImpliedRestarts } from "./implied-restarts.ts";
+import { keepDeployedVariables } from "./keep-deployed-variables.ts";
 import { planDeployment } from "./plan.ts";
 import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
 import { cancelDeployment, detachApps, removeDeployment, startDeployment } from "./run-deployments.ts";
@@ -138,6 +139,8 @@ export interface PreparedUpdate {
   readonly copies: readonly PlannedCopy[];
   /** The copies of other deployments that the update cancels. */
   readonly interrupted: readonly ReleaseCopy[];
+  /** The stored variables that a rollback does not return to their earlier values. */
+  readonly keptVariables: readonly string[];
 }
 
 interface EncodedDeployment {
@@ -154,6 +157,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const edited = yield* edit(draft);
   if (!edited.ok) return edited;
   const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
+  const keptVariables = isBackward ? yield* keepDeployedVariables(state, draft) : [];
   yield* followCopies(state, draft, options.isRestore === true);
   const deferred = yield* deferIsolation(state, draft, options.isolateLater ?? []);
   const named = newApps(draft).map(({ id }) => id);
@@ -237,11 +241,12 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const { removal, by } = options;
   const obstacle = removal?.withVolumes && by !== "marathon" && removalRefusal(state, by, removal, change);
   if (obstacle) return err(obstacle);
-  if (now.isDryRun) return ok({ deployment, after, removal, copies, interrupted, encoded: emptyEncoding, parts: [] });
+  const update = { deployment, after, removal, copies, interrupted, keptVariables };
+  if (now.isDryRun) return ok({ ...update, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
-  return ok({ deployment, after, removal, copies, interrupted, parts, encoded: yield* encodeUpdate(plan, state) });
+  return ok({ ...update, parts, encoded: yield* encodeUpdate(plan, state) });
 }
 
 /**

@@ -182,11 +182,13 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
   }
 }
 
-function secretsText({ missing, closed }: CauseOf<"waitsForSecrets">): string {
+function secretsText({ missing, closed, deleted }: CauseOf<"waitsForSecrets">): string {
   const commands = (names: readonly string[]): string => names.map((name) => `mesolite secret set ${name}`).join("; ");
   const secrets = (names: readonly string[]): string => `the ${plural(names.length, "secret")} ${names.join(", ")}`;
   const parts: string[] = [];
-  if (missing.length > 0) parts.push(`${secrets(missing)} ${plural(missing.length, "is", "are")} not set: ${commands(missing)}`);
+  const undo = deleted ? `, or undo the deletion: mesolite secret restore ${deleted.join(" ")}` : "";
+  if (missing.length > 0)
+    parts.push(`${secrets(missing)} ${plural(missing.length, "is", "are")} not set: ${commands(missing)}${undo}`);
   if (closed.length > 0)
     parts.push(
       `Marathon cannot decrypt ${secrets(closed)}: restart Marathon with the previous --secret_key_file, or set a new value: ${commands(closed)}`,

@@ -17,11 +17,9 @@ export interface StoredSecret {
   readonly changedBy?: string | undefined;
   /**
    * The ciphertexts that were replaced, oldest first. A release with one of these values comes from an outdated file, and must not
-   * undo the rotation.
+   * undo the rotation. Unlike earlier values, they do not expire, and no request returns to them.
    */
   readonly rotatedOut?: readonly string[] | undefined;
-  /** The principal whose release stored the value. That principal's file is current, so its releases may restore an earlier value. */
-  readonly releasedBy?: string | undefined;
   /** The `release` that the value had while it was pending. */
   readonly release?: string | undefined;
   readonly pending?: PendingValue | undefined;
@@ -50,11 +48,13 @@ export interface PendingValue extends Pick<StoredSecret, "sealed" | "keyId" | "c
 export interface SealedValue extends Pick<StoredSecret, "sealed" | "keyId"> {
   /** The stored ciphertext that has the same value. */
   readonly sameAs?: string | undefined;
+  /** The version of an earlier value that is the same, and that was in effect. */
+  readonly earlierVersion?: string | undefined;
 }
 
 /** New ciphertexts for the unchanged values of a stored record. */
 export interface Reencryption {
-  readonly kind: "secret" | "acmeHost" | "acmeAccount";
+  readonly kind: "secret" | "earlierValue" | "acmeHost" | "acmeAccount";
   /** The name of the secret, or the host. */
   readonly name: string;
   readonly keyId: string;
@@ -71,7 +71,7 @@ export interface SecretSeal {
   readonly keyId: string;
   /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
-  /** Only for the variables of projects. */
+  /** Only to return a variable, and to check an earlier value before it is restored. */
   readonly decrypt?: ((sealed: string, name: string) => Uint8Array | undefined) | undefined;
   /** Whether a ciphertext has this value. Not needed if equal values have equal ciphertexts. */
   readonly matches?: ((sealed: string, value: Uint8Array, name: string) => boolean) | undefined;
@@ -86,9 +86,10 @@ export type UnavailableSecrets = WithoutText<Extract<Cause, { kind: "waitsForSec
 interface SecretsView {
   readonly config: Pick<MarathonConfig, "secretKeyId" | "otherSecretKeyIds">;
   readonly secrets: ReadonlyMap<string, StoredSecret>;
+  readonly earlierValues: { of(name: string): readonly { readonly sealed?: string | undefined }[] };
 }
 
-export function canDecrypt({ config }: Pick<SecretsView, "config">, { keyId }: StoredSecret): boolean {
+export function canDecrypt({ config }: Pick<SecretsView, "config">, { keyId }: Pick<StoredSecret, "keyId">): boolean {
   return keyId === config.secretKeyId || config.otherSecretKeyIds?.includes(keyId) === true;
 }
 
@@ -101,5 +102,7 @@ export function unavailableSecrets(state: SecretsView, app: App): UnavailableSec
     const secret = state.secrets.get(name);
     return secret && !canDecrypt(state, secret);
   });
-  return missing.length + closed.length === 0 ? undefined : { kind: "waitsForSecrets", missing, closed };
+  if (missing.length + closed.length === 0) return undefined;
+  const deleted = missing.filter((name) => state.earlierValues.of(name)[0]?.sealed !== undefined);
+  return { kind: "waitsForSecrets", missing, closed, ...(deleted.length > 0 && { deleted }) };
 }

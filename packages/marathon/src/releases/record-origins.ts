@@ -34,7 +34,7 @@ export function* prepareOrigins(
         namedBy: namedBy === "command" ? (old?.namedBy ?? namedBy) : namedBy,
         checkouts: withIds(checkout, old?.checkouts),
         repositories: withIds(repository === undefined ? [] : [repository], old?.repositories),
-        inputs: inputs.map((input) => ({ kind: input.kind, name: input.name, state: input.state })),
+        inputs: inputs.map((input) => (input.kind === "file" ? { ...input, fields: undefined } : input)),
         maskedFields: maskedFieldsOf(state, app, inputs).slice(0, maxMaskedFields),
       };
       records.push({ id, source });

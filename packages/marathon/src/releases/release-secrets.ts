@@ -20,22 +20,23 @@ export interface SentSecret {
   readonly value?: SealedValue | undefined;
   /** Whether the value applies only if the secret does not exist. */
   readonly isInitial?: boolean | undefined;
-  readonly principal?: string | undefined;
+  /** Whether the value is a part of the project's definition, and so follows its files back to an earlier value. */
+  readonly isDefined?: boolean | undefined;
 }
 
 export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf(state: MarathonState, { name, value, isInitial, principal }: SentSecret): SecretPlan["change"] {
+export function secretChangeOf(state: MarathonState, { name, value, isInitial, isDefined }: SentSecret): SecretPlan["change"] {
   const { secrets, reencryptions } = state;
   const stored = secrets.get(name);
   if (!value || (isInitial && stored)) return "refresh";
   if (!stored) return "create";
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
   if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
-  if (principal !== undefined && principal === stored.releasedBy) return "update";
-  return stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
+  if (isDefined && stored.release !== undefined) return "update";
+  return value.earlierVersion !== undefined || stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
 }
 
 /** Returns the pending value of an earlier release, if the request has the same. */
@@ -56,10 +57,9 @@ export function* restartUsers(
     sent.map((one) => {
       const { changedAt, valueSince = changedAt, changedBy } = state.secrets.get(one.name) ?? {};
       const [apps, otherApps]: [string[], string[]] = [[], []];
-      return [
-        one.name,
-        { name: one.name, change: secretChangeOf(state, one), changedAt: valueSince, changedBy, apps, otherApps },
-      ];
+      const change = secretChangeOf(state, one);
+      const earlierVersion = change === "keep" ? one.value?.earlierVersion : undefined;
+      return [one.name, { name: one.name, change, changedAt: valueSince, changedBy, earlierVersion, apps, otherApps }];
     }),
   );
   const resent = new Map(sent.map((one) => [one.name, resentValue(state, one)]));

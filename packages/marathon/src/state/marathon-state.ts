@@ -14,6 +14,7 @@ import type { CertificateState } from "./certificate-state.ts";
 import type { Completion } from "./completions.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
+import type { EarlierValues } from "./earlier-values.ts";
 import type { Evacuations } from "./evacuation-state.ts";
 import type { HealthState } from "./health-state.ts";
 import type { HostPins } from "./host-pins.ts";
@@ -72,6 +73,7 @@ export interface MarathonState {
   readonly jobs: JobState;
   /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;
+  readonly earlierValues: EarlierValues;
   /** The last re-encryption of each secret in this term. The `sameAs` of a request in progress may predate it. */
   readonly reencryptions: Map<string, Reencryption>;
   readonly certificates: CertificateState;

@@ -11,7 +11,8 @@ export interface ServiceSource extends Pick<ProjectOrigin, "namedBy"> {
   /** The recent directories and repositories from which the service was applied. */
   readonly checkouts: readonly string[];
   readonly repositories: readonly string[];
-  readonly inputs: readonly Omit<ServiceInput, "fields">[];
+  /** Only variables have `fields`, and not in the records of release 0.5.0. */
+  readonly inputs: readonly (Omit<ServiceInput, "fields"> & { readonly fields?: readonly string[] | undefined })[];
   /** Includes the fields of earlier releases, whose values a rollback would show. */
   readonly maskedFields: readonly string[];
 }

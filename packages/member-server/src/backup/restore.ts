@@ -13,7 +13,7 @@ import { checkSignature, contentBox, signatureWarnings } from "./encrypted-keys.
 import { teamChanges } from "./team-changes.ts";
 import { type Backup, type BackupSummary, decodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
-import { deletedVolumes, marathonChanges } from "./marathon-plan.ts";
+import { deletedVolumes, keptValueNotes, marathonChanges } from "./marathon-plan.ts";
 import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
 import { RestoreSession } from "./restore-session.ts";
 import { saveBackup } from "./saved-backups.ts";
@@ -162,6 +162,7 @@ async function planOf({ keys }: MemberContext, current: Snapshot, backup: Backup
   const notes = [...signatureWarnings(backup, keys), ...settings.notes, ...config.notes];
   if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
+  notes.push(...keptValueNotes(current.marathon, backup.marathon));
   const deleted = await deletedVolumes(current.marathon, backup.marathon);
   // The time excludes the backups that the new, empty volumes will get.
   if (deleted.length > 0)

@@ -212,6 +212,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   deploymentOverdue: true,
   isolationDue: true,
   expiryDue: true,
+  earlierValuesDue: true,
   pauseEnded: true,
   drainTimedOut: true,
   publishServices: true,

@@ -218,6 +218,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("ScaleApplication|RestartApplication|StopApplication", "moveCheck", "only the seeds of moves.test.ts move instances"),
       rule("ScaleApplication|RestartApplication|StopApplication", "isolationDue", "see networks.test.ts"),
       rule("ScaleApplication|RestartApplication|StopApplication", "expiryDue", "see releases.test.ts"),
+      rule("ScaleApplication|RestartApplication|StopApplication", "earlierValuesDue", "only some clusters change a secret"),
       rule("ScaleApplication|RestartApplication|StopApplication", "backupsChecked", "the simulator has no backup repository"),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",

@@ -15,9 +15,9 @@ export const rawCopySuffix = ".raw";
  */
 export class MarathonBackups {
   readonly #files = new Map<string, Contents>();
-  readonly #onRestore: () => void;
+  readonly #onRestore: (isRawCopy: boolean) => void;
 
-  constructor(onRestore: () => void) {
+  constructor(onRestore: (isRawCopy: boolean) => void) {
     this.#onRestore = onRestore;
   }
 
@@ -33,8 +33,9 @@ export class MarathonBackups {
     if (pending.backup !== undefined) this.#files.set(pending.backup, current);
     const backup = this.#files.get(pending.restore ?? "");
     if (!backup) return [{ key: storeKeys.pendingBackup, value: undefined }];
-    this.#onRestore();
-    const next = pending.restore?.endsWith(rawCopySuffix) ? backup : restoredStore(current, backup, nowMs);
+    const isRawCopy = pending.restore?.endsWith(rawCopySuffix) === true;
+    this.#onRestore(isRawCopy);
+    const next = isRawCopy ? backup : restoredStore(current, backup, nowMs);
     return [...new Set([...store.keys(), ...next.keys()])].map((key) => ({ key, value: next.get(key) }));
   }
 }

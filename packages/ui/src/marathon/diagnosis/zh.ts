@@ -173,9 +173,10 @@ export const cause = renderer<Cause, "kind">("kind", {
     `任务${failures > 1 ? `已连续退出 ${failures} 次` : "已退出"}，将在 ${span(leftMs)}后再次启动（当前退避时间为 ${span(delayMs)}）`,
   waitsForContent: () => "正在从备份仓库恢复其镜像或项目文件",
   noLaunchTokens: () => "Marathon 已达到启动速率上限，正在等待已启动的任务进入运行状态",
-  waitsForSecrets: ({ missing, closed }) =>
+  waitsForSecrets: ({ missing, closed, deleted }) =>
     [
       ...(missing.length > 0 ? [`密钥 ${missing.join("、")} 尚未设置`] : []),
+      ...(deleted ? [`可在“密钥”页面的“历史值”中恢复已删除的 ${deleted.join("、")}`] : []),
       ...(closed.length > 0
         ? [`Marathon 无法解密密钥 ${closed.join("、")}：请用原来的 --secret_key_file 重启 Marathon，或重新设置其值`]
         : []),
