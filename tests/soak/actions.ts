@@ -7,6 +7,7 @@ import * as operations from "./operations.ts";
 import type { Random } from "./random.ts";
 import * as releases from "./releases.ts";
 import type { Trial } from "./trial.ts";
+import * as values from "./values.ts";
 
 /** Ends with `expectRunning` or `expectUnchanged`. If it does not apply to the project, it returns without running a command. */
 export type Action = (trial: Trial, random: Random) => Promise<void>;
@@ -33,7 +34,10 @@ export const actions: Readonly<Record<string, Action>> = {
   "rollback-to": releases.rollBackFurther,
   remove: releases.removeAndApply,
   "stop-start": releases.stopAndStart,
-  "stored-variables": releases.applyWithStoredVariables,
+  "stored-variables": values.applyWithStoredVariables,
+  "undo-variable": values.undoVariableChange,
+  "undo-secret": values.undoSecretChange,
+  "destroy-secret": values.destroySecret,
   "expire-by-mistake": releases.expireByMistake,
   "drop-service": releases.dropServiceAndReturn,
   "ctrl-c": releases.pressCtrlC,

@@ -17,7 +17,7 @@ import { expectNone, type Trial } from "./trial.ts";
 
 const timeout = `--timeout ${waitMs / 1_000}secs`;
 /** Scripts always pass `--yes`, so it must not count as consent to lose data. */
-const apply = `mesolite apply --yes ${timeout}`;
+export const apply = `mesolite apply --yes ${timeout}`;
 const anyOutcome: readonly Outcome[] = ["succeeded", "refused", "failed"];
 
 export async function create(trial: Trial, random: Random): Promise<void> {
@@ -66,16 +66,6 @@ export async function pull(trial: Trial, random: Random): Promise<void> {
 export async function forgetEnvFile(trial: Trial): Promise<void> {
   await trial.checkOut(trial.project, ({ ".env": _omitted, ...files }) => files);
   await trial.run(apply, ["refused"]);
-  await trial.expectUnchanged();
-}
-
-export async function applyWithStoredVariables(trial: Trial): Promise<void> {
-  await trial.checkOut(trial.project);
-  const { output } = await trial.run(`${apply} > /dev/null && mesolite env import`);
-  await trial.expectRunning();
-  await trial.checkOut(trial.project, ({ ".env": _omitted, ...files }) => files);
-  await trial.run(apply);
-  await trial.run(`mesolite env unset ${/^Stored (.*) for /m.exec(output)?.[1]?.replaceAll(",", "")}`);
   await trial.expectUnchanged();
 }
 
