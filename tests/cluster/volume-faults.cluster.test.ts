@@ -249,6 +249,7 @@ step("init --restore brings back apps and data, also of an app that was first sa
   await expect(on.rescue.setUp(init)).rejects.toThrow("The passphrase is wrong");
   on.rescue.write("passphrase", passphrase);
   await on.rescue.setUp(init);
+  await on.rescue.run("mesolite user resume --all");
   login = login.replace(on.m1.ip, on.rescue.ip);
   await on.laptop.run("rm -r .config/mesolite");
   await logIn("ann");

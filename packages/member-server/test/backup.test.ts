@@ -98,12 +98,11 @@ test("a restore shows its changes, survives a failure in the middle, and can be 
     " delete weight batch 3",
     " delete maintenance rack-2 from 2033-05-18T03:33:20.000Z",
     " create maintenance rack-1 from 2033-05-18T03:33:20.000Z",
-    " update user admin viewer -> admin",
     " delete user eve admin",
     " create user vera viewer",
     expect.stringContaining("No persistent volume is destroyed"),
-    expect.stringContaining("old passwords"),
-    "Your own account, ops, stays as it is.",
+    expect.stringContaining("return suspended"),
+    "These keep their current permissions: user admin, user ops.",
   ]);
   const other = await RestoreSession.open(context);
   await expect(restore(client, file, { yes: true })).rejects.toThrow("Another restore is in progress");
@@ -126,7 +125,11 @@ test("a restore shows its changes, survives a failure in the middle, and can be 
   urls.master = masterUrl;
   await restore(client, file, { yes: true });
   expect(await settings(cluster)).toEqual(backedUp);
-  expect(store.current.users).toEqual([user("admin", "admin", "1"), user("vera", "viewer"), user("ops", "admin")]);
+  expect(store.current.users).toEqual([
+    user("admin", "viewer", "1"),
+    user("ops", "admin"),
+    { ...user("vera", "viewer"), suspension: { reason: "withdrawn", atMs: expect.any(Number) } },
+  ]);
   expect(await context.marathon().leader()).not.toEqual(leader);
 
   await restore(client, undefined, { from: (await listBackups(context.layout)).at(-1)?.name ?? "", yes: true });
@@ -163,10 +166,8 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
 
   await expect(seedFromBackup(archive, passphrase)).rejects.toThrow("recovery passphrase");
   const seed = await seedFromBackup(archive, readFileSync(layout.backupPassphrase, "utf8").trim());
-  expect(seed).toMatchObject({
-    keys,
-    state: { machines: [{ name: "b" }], removedIds: ["id-a"], users: lost.store.current.users },
-  });
+  const users = lost.store.current.users.map((one) => ({ ...one, suspension: { reason: "rebuild" } }));
+  expect(seed).toMatchObject({ keys, state: { machines: [{ name: "b" }], removedIds: ["id-a"], users } });
   expect(seed.state.revision).toBeGreaterThan(1_000_000);
 
   const rebuilt = await backupCluster();

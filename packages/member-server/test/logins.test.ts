@@ -3,6 +3,7 @@ import { decodeArchive, encodeArchive } from "../src/backup/archive.ts";
 import { signedArchive } from "../src/backup/encrypted-keys.ts";
 import { checkBackup } from "../src/backup/restore.ts";
 import { seedFromBackup } from "../src/backup/seed.ts";
+import { startIdentityProvider } from "./identity-provider.ts";
 import { withFakeZooKeeper } from "./test-cluster.ts";
 
 test("a session and a token cannot prolong themselves, and end with their user", async () => {
@@ -79,11 +80,66 @@ test("revoking a session revokes its tokens and lists the remaining access, and 
   ]);
 });
 
-test("a password reset lists the user's tokens, which still work", async () => {
+test("a password reset suspends the user's tokens, until an administrator resumes them", async () => {
   const { a } = await withFakeZooKeeper();
   const root = a.client();
   const { password } = await root.addUser({ name: "dana", role: "deployer", groups: ["/shop"] });
-  await a.client({ principal: "dana", secret: password }).call("POST /tokens", { body: { name: "ci" } });
+  const { token } = await a.client({ principal: "dana", secret: password }).call("POST /tokens", { body: { name: "ci" } });
+  const ci = a.client({ principal: "token/ci", secret: token.replace("token_ci_", "") });
   await root.call("POST /tokens", { body: { name: "other", team: "shop" } });
-  expect((await root.resetPassword("dana")).remaining).toEqual([{ kind: "token", name: "ci" }]);
+  const reset = await root.resetPassword("dana");
+  expect(reset).toMatchObject({ suspended: [{ kind: "token", name: "ci" }], remaining: [] });
+  const message = expect.stringContaining("mesolite token resume ci --team shop");
+  await expect(ci.whoami()).rejects.toMatchObject({ status: 401, code: "suspended", message });
+  await expect(a.client({ principal: "token/ci", secret: "guess" }).whoami()).rejects.toMatchObject({ code: "unauthenticated" });
+  for (const file of ["acls", "agentCredentials"]) expect(a.read(file)).not.toContain("token/ci");
+  const dana = a.client({ principal: "dana", secret: reset.password });
+  expect((await dana.call("GET /tokens")).tokens.map(({ suspension }) => suspension?.reason)).toEqual([
+    "passwordReset",
+    undefined,
+  ]);
+  const body = { principals: ["token/ci"] };
+  await expect(dana.call("POST /resume", { body })).rejects.toMatchObject({ status: 403 });
+  expect(await root.call("POST /resume", { body })).toEqual({ resumed: ["token/ci"], suspended: [] });
+  expect(await ci.whoami()).toMatchObject({ teams: ["shop"] });
+});
+
+test("a person whom the provider has removed loses sessions and tokens, and an outage changes nothing", async () => {
+  const provider = await startIdentityProvider();
+  const { a } = await withFakeZooKeeper();
+  const settings = { issuer: provider.issuer, roles: "dev=/shop", check_seconds: "1" };
+  const edits = Object.entries(settings).map(([key, value]) => ({ key: `login.${key}`, value }));
+  await a.client().call("POST /settings/changes", { body: { edits } });
+  const logIn = async () => a.client({ principal: "sam@example.com", secret: (await provider.signOn(a.client())).secret });
+  const session = await logIn();
+  const { token } = await session.call("POST /tokens", { body: { name: "ci" } });
+  const ci = a.client({ principal: "token/ci", secret: token.replace("token_ci_", "") });
+  const codeOf = (client) =>
+    client.whoami().then(
+      () => "ok",
+      ({ code }) => code,
+    );
+  const slowly = { timeout: 30_000 };
+  await expect.poll(() => provider.refreshes, slowly).toBeGreaterThan(1);
+  const archive = await encodeArchive({
+    createdAtMs: 1,
+    encryptedKeys: "",
+    state: a.state,
+    marathon: new Map(),
+    master: new Map(),
+  });
+  expect(JSON.stringify((await decodeArchive(archive)).state)).not.toContain("ssoRefreshToken");
+
+  provider.failure = [503, "temporarily_unavailable"];
+  await expect.poll(async () => (await a.client().machine()).warnings, slowly).toMatchObject([{ code: "ssoFailing" }]);
+  provider.failure = undefined;
+  provider.groups = undefined;
+  await expect(logIn()).rejects.toThrow("sent no list");
+  expect([await codeOf(session), await codeOf(ci)]).toEqual(["ok", "ok"]);
+
+  provider.failure = [400, "invalid_grant"];
+  await expect.poll(() => codeOf(ci), slowly).toBe("suspended");
+  [provider.failure, provider.groups] = [undefined, ["dev"]];
+  await logIn();
+  expect([await codeOf(session), await codeOf(ci)]).toEqual(["unauthenticated", "ok"]);
 });

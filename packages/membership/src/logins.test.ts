@@ -39,7 +39,8 @@ test("single sign-on takes over no account, and does not replace the last local 
   expect(signOn(empty, ["staff"], "admin").error.code).toBe("conflict");
   expect(signOn(withToken, ["staff"], "ann@example.com", "2").error.code).toBe("conflict");
   expect(removeUser(signOn(empty, ["ops"]).value, "admin").error.code).toBe("conflict");
-  for (const name of ["ann@example.com", "token/ci"]) expect(setPassword(withToken, name, password).error.code).toBe("forbidden");
+  for (const name of ["ann@example.com", "token/ci"])
+    expect(setPassword(withToken, name, password, 0).error.code).toBe("forbidden");
 });
 
 test("removing an administrator revokes only its own join tokens", () => {
@@ -65,7 +66,7 @@ test("a user keeps its ten latest sessions, until they expire or its password is
       .map(({ id }) => id)
       .join();
   expect([ids(state, 20), ids(state, 110), ids(state, 20, "vera")]).toEqual(["2,3,4,5,6,7,8,9,10,11", "11", ""]);
-  expect(ids(setPassword(state, "admin", password).value, 20)).toBe("");
+  expect(ids(setPassword(state, "admin", password, 0).value, 20)).toBe("");
 });
 
 test("a token outlasts the expiry of its session, and a revoked session cannot finish creating one", () => {

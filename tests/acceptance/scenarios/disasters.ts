@@ -146,7 +146,7 @@ export function disasters(): void {
     await on.laptop.run("mesolite restore first.backup --yes");
     await poll(healthyWebHosts).toHaveLength(3);
     await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${addressOf("b")}`)).toMatch(/ hello$/);
-    expect(await on.laptop.run("mesolite user list")).toContain("vera");
+    expect(await on.laptop.run("mesolite user list")).toMatch(/^vera .* suspended/m);
     expect(await runningIds("/db")).toEqual(dbTasks);
   });
 
@@ -190,6 +190,7 @@ export function disasters(): void {
     await whileOrdering(() => Promise.all([on.b.powerOff(), on.c.powerOff()]));
     await powerOn(on.b);
     await on.b.setUp(restore);
+    expect(await on.b.run("mesolite user resume --all")).toContain("Still suspended: vera.");
     await expectMembers(["b"], ["worker"]);
     await expectEveryRow();
     await expectPrivate();
@@ -202,6 +203,7 @@ export function disasters(): void {
 
     const startedMs = Date.now();
     await on.rescue.setUp(restore);
+    await on.rescue.run("mesolite user resume --all");
     // The hash of the first CA and the administrator's password still work.
     await logIn("admin", loginAt(addressOf("rescue")));
     await expectMembers(["rescue"], ["worker"]);

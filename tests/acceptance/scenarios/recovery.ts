@@ -100,6 +100,8 @@ export function recovery(): void {
     on.rescue.exports = variables.replace("…", accessKey).replace("…", secretKey);
     const startedMs = Date.now();
     await setUpPublic("rescue", `${words.replace(/s3:\S+/, repository)} --passphrase-file passphrase`);
+    await expect(logIn("editor", loginAt(addressOf("rescue")))).rejects.toThrow("mesolite user resume editor");
+    await on.rescue.run(/^sudo (mesolite user resume --all)/m.exec(page)[1]);
     await logIn("editor", loginAt(addressOf("rescue")));
     // The cluster would otherwise wait two minutes for the agent machine.
     await on.rescue.run(/^mesolite cluster remove NAME --yes/m.exec(page)[0].replace("NAME", "b"));

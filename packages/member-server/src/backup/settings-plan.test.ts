@@ -19,3 +19,10 @@ test("restores the cluster's values, and the overrides of the machines that it s
 test("a backup of 4ebc1bbc leaves the settings as they are", () => {
   expect(settingsPlan(current, stateOf(["a"]))).toMatchObject({ edits: [], notes: [expect.stringContaining("no settings")] });
 });
+
+test("a login rule that was dropped does not return", () => {
+  const [now, then] = ["dev=/shop", "dev=/shop,ops=admin"].map((text) =>
+    stateOf([], { values: { "login.roles": text }, overrides: {} }),
+  );
+  expect(settingsPlan(now, then)).toEqual({ edits: [], changes: [], notes: [expect.stringContaining("login.roles")] });
+});

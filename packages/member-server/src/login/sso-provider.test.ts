@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { createServer as createHttpsServer } from "node:https";
 import { createHash } from "node:crypto";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { authorizationUrl, identityOf } from "./sso-provider.ts";
+import { addressesIn, authorizationUrl, identityOf } from "./sso-provider.ts";
 import { startForwardProxy } from "../../../../tests/support/forward-proxy.ts";
 import { testCa, testPem } from "../../../../tests/support/test-certificates.ts";
 
@@ -51,4 +51,17 @@ test("a login uses https_proxy for each endpoint that is not exempt", async () =
   const request = { origin: "https://m1", response: `code=c&state=${nonce}.`, verifier: "verifier" };
   expect(await identityOf((name) => settings[name], request, "a")).toMatchObject({ name: "ann@example.com" });
   expect([...proxy.targets]).toEqual([`sso.test:${port}`]);
+});
+
+test.each([
+  [{ email_verified: true }, "https://id.test", ["ann@example.com", "@example.com"]],
+  [{ xms_edov: true }, "https://id.test", ["ann@example.com", "@example.com"]],
+  [{}, "https://id.test", undefined],
+  [{ email_verified: "false" }, "https://id.test", undefined],
+  [{ email_verified: true, email: "eve@evil.test@example.com" }, "https://id.test", undefined],
+  [{ email_verified: true, email: "\u212Aim@example.com" }, "https://id.test", undefined],
+  [{ email_verified: true, hd: "example.com" }, "https://accounts.google.com", ["ann@example.com", "@example.com"]],
+  [{ email_verified: true }, "https://accounts.google.com", ["ann@example.com"]],
+])("the claims %j from %s prove the addresses %j", (claims, issuer, expected) => {
+  expect(addressesIn({ email: "Ann@Example.com", ...claims }, issuer)).toEqual(expected);
 });
