@@ -352,7 +352,7 @@ export const clusterApiOperations = {
     method: "POST",
     path: "/users/{name}/password",
     access: "principal",
-    summary: "Replace a password with a generated one; only for administrators and that user",
+    summary: "Replace a password with a generated one, and suspend the user's tokens; only for administrators and that user",
     params: user,
     response: cluster.resetUserSchema,
     errors: ["notFound"],
@@ -419,7 +419,7 @@ export type ClusterOperationId = keyof typeof clusterApiOperations;
 /** Returns every error code that an operation can respond with. */
 export function clusterErrorsOf({ method, access, query, body, errors = [] }: ClusterOperation): readonly ClusterErrorCode[] {
   const codes: ClusterErrorCode[] = [...errors, "badRequest", "forbidden", "notMaster", "tooManyRequests"];
-  if (access !== "public") codes.push("unauthenticated");
+  if (access !== "public") codes.push("unauthenticated", "suspended");
   if (query) codes.push("invalidParameter");
   if (body) codes.push("invalidJson", "invalidField", "payloadTooLarge");
   if (method !== "GET") codes.push("limitReached");

@@ -2,7 +2,7 @@
 import { linkReportSchema, networkStatusSchema } from "./cluster-link.ts";
 import { installationSchema, upgradeSchema } from "./cluster-upgrade.ts";
 import { evacuationSchema } from "./evacuations.ts";
-import { lastingAccessSchema } from "./logins.ts";
+import { lastingAccessSchema, suspensionSchema } from "./logins.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 export * from "./cluster-link.ts";
@@ -59,6 +59,7 @@ export const userSchema = object(
     ),
     runAs: array(string(), "The Unix users as which the tasks of those groups may run."),
     createdBy: string("The administrator who added the user. Only in the list of users, and only if it is known.").optional(),
+    suspension: suspensionSchema.optional(),
   },
   "A user account.",
 );
@@ -74,7 +75,9 @@ export const newUserSchema = userSchema.extend({ password: string("The generated
 export type NewUser = Infer<typeof newUserSchema>;
 
 export const resetUserSchema = newUserSchema.extend({
-  remaining: array(lastingAccessSchema, "The user's tokens, join tokens and channels, which still work.").optional(),
+  suspended: array(lastingAccessSchema, "The user's tokens, which are suspended now.").optional(),
+  revoked: array(lastingAccessSchema, "The user's join tokens, which are revoked now.").optional(),
+  remaining: array(lastingAccessSchema, "The user's channels, which still work.").optional(),
 });
 export type ResetUser = Infer<typeof resetUserSchema>;
 

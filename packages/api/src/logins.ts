@@ -1,4 +1,4 @@
-/** Sessions, single sign-on and named tokens. */
+/** Sessions, single sign-on, named tokens and suspensions. */
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 const client = enumOf(["browser", "cli"], "Where the session is used.");
@@ -12,6 +12,28 @@ export const sessionFields = {
 };
 const sessionSchema = object({ ...sessionFields, user: string("The user name.") }, "A login that expires.");
 export type Session = Infer<typeof sessionSchema>;
+
+export const suspensionSchema = object(
+  {
+    reason: enumOf(
+      ["withdrawn", "rebuild", "passwordReset", "provider"],
+      "`withdrawn`: a backup has returned the account after it was removed or changed. `rebuild`: that may have happened. `passwordReset`: the password of the token's creator was reset. `provider`: the identity provider does not confirm the user, or the token's creator.",
+    ),
+    atMs: integer("When it was suspended."),
+  },
+  "Present while the account has no access. An administrator can resume it.",
+);
+export type Suspension = Infer<typeof suspensionSchema>;
+
+const principals = (description: string) => array(string("A user name, or the `principal` of a token."), description);
+export const resumeRequestSchema = object(
+  {
+    principals: principals("The users and tokens to resume.").optional(),
+    all: boolean("Resumes all that the last rebuild has suspended, including the rules of single sign-on.").optional(),
+  },
+  "Either `principals` or `all`.",
+);
+export type ResumeRequest = Infer<typeof resumeRequestSchema>;
 
 export const lastingAccessSchema = object(
   {
@@ -83,6 +105,7 @@ const tokenSchema = object(
     team: string("The team whose deployer the token is."),
     principal: string("Its name in the audit log, usually `token/NAME`.").optional(),
     ...tokenFields,
+    suspension: suspensionSchema.optional(),
   },
   "A named token.",
 );
@@ -135,7 +158,7 @@ export const loginOperations = {
       secret: string("The session's password. A browser gets one half here, and the other in a cookie."),
     }),
     status: 201,
-    errors: ["unauthenticated", "notFound", "conflict"],
+    errors: ["unauthenticated", "suspended", "notFound", "conflict"],
   },
   listSessions: {
     method: "GET",
@@ -178,5 +201,17 @@ export const loginOperations = {
     params: { name: "The name of the token." },
     query: { team: string("Required if several of the caller's teams have a token of this name.").optional() },
     errors: ["notFound", "conflict"],
+  },
+  resumeAccess: {
+    method: "POST",
+    path: "/resume",
+    access: "admin",
+    summary: "Resume suspended users and tokens",
+    body: resumeRequestSchema,
+    response: object(
+      { resumed: principals("The accounts that work again."), suspended: principals("The accounts that are still suspended.") },
+      "The result.",
+    ),
+    errors: ["notFound"],
   },
 } as const;

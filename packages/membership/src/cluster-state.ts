@@ -53,6 +53,8 @@ export interface ClusterState {
   /** Read them with `teamsOf`, because a release before 0.4.0 stores deployers without a team. */
   readonly teams?: readonly TeamRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
+  /** Set by a rebuild, because `login.roles` may have a rule that was dropped since. New accounts from it begin suspended. */
+  readonly suspendsSsoRules?: true | undefined;
   readonly settings?: SettingsState;
   /** Read it with `networkOf`, because a cluster from an earlier release has none. */
   readonly network?: NetworkState;
@@ -96,11 +98,17 @@ export interface UserRecord extends StoredUser, PasswordVerifiers {
   /** Each is another password of the user. */
   readonly sessions?: readonly SessionRecord[] | undefined;
   /** Marks the account of a named token. It has a `name` if another team's token already had the usual principal. */
-  readonly token?: (Omit<NamedToken, "name" | "team" | "principal"> & { readonly name?: string }) | undefined;
+  readonly token?: (Omit<NamedToken, "name" | "team" | "principal" | "suspension"> & { readonly name?: string }) | undefined;
   /** The issuer and the subject, if single sign-on has created the user. Its password is then unknown. */
   readonly ssoSubject?: string | undefined;
   /** The provider's groups at the last login. Absent if that was before release 0.5.0. */
   readonly ssoGroups?: readonly string[] | undefined;
+  /** The verified e-mail address and its domain, in the form of `login.roles`. */
+  readonly ssoAddresses?: readonly string[] | undefined;
+  /** When the provider last confirmed the person, or an administrator resumed the account. */
+  readonly ssoConfirmedAtMs?: number | undefined;
+  /** Encrypted. With it, the masters ask the provider about the person. Backups omit it. */
+  readonly ssoRefreshToken?: string | undefined;
   /** The session that has received the password or token. */
   readonly issuedToSession?: string | undefined;
   /** The sessions that have received the framework secret. */

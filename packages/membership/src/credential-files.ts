@@ -2,6 +2,7 @@
 import type { Machine } from "@mesolite/api";
 import type { MachineView, UserRecord } from "./cluster-state.ts";
 import { maxClockSkewMs } from "./machines.ts";
+import { suspendedText } from "./suspension.ts";
 
 /** Values by principal. The first is in use, and a key rotation adds a second. */
 export type ByPrincipal = Readonly<Record<string, readonly string[]>>;
@@ -50,6 +51,7 @@ export function renderMasterCredentials(
   frameworkSecrets?: ReadonlyMap<string, readonly string[]>,
 ): string {
   const userHashes = users.map((user) => [user.name, [user, ...(user.sessions ?? [])].map((one) => one.passwordSha256)] as const);
+  const suspensions = new Map(users.map((user) => [user.name, suspendedText(user)]));
   const plain = Object.entries(plainSecrets).map(([principal, [secret, ...others]]) => ({
     principal,
     secret,
@@ -60,7 +62,13 @@ export function renderMasterCredentials(
     .map(([principal, [hash, ...sessions]]) => {
       const [secret, ...others] = frameworkSecrets?.get(principal) ?? [];
       const forFrameworks = { framework_secret: secret, other_secrets: unlessEmpty(others) };
-      return { principal, secret_sha256: hash, sessions: unlessEmpty(sessions), ...forFrameworks };
+      const suspension = suspensions.get(principal);
+      return {
+        principal,
+        secret_sha256: hash,
+        sessions: unlessEmpty(sessions),
+        ...(suspension ? { suspension } : forFrameworks),
+      };
     });
   return fileOf([...plain, ...hashed]);
 }

@@ -25,3 +25,5 @@ export * from "./notifications/index.ts";
 export * from "./logins.ts";
 export * from "./credentials.ts";
 export * from "./sso-users.ts";
+export * from "./suspension.ts";
+export * from "./restored-access.ts";

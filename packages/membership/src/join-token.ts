@@ -98,6 +98,8 @@ export function checkJoinToken(
   const token = state.joinTokens.find((one) => one.id === id && one.secretSha256 === secretSha256);
   if (!token) return refuse("invalidJoinToken", `The cluster does not know this join token. ${newTokenAdvice}`);
   if (token.isRevoked) return refuse("joinTokenRevoked", `The join token ${id} was revoked. ${newTokenAdvice}`);
+  if (state.users.some(({ name, suspension }) => name === token.createdBy && suspension))
+    return refuse("joinTokenRevoked", `The creator of the join token ${id} is suspended. ${newTokenAdvice}`);
   if (nowMs >= token.expiresAtMs)
     return refuse(
       "joinTokenExpired",

@@ -65,8 +65,10 @@ export function withoutSessions(state: ClusterState, isEnded: (session: SessionR
 }
 
 export function namedTokens({ users }: ClusterState): NamedToken[] {
-  return users.flatMap(({ name, groups: [group = ""], token }) =>
-    token ? { name: name.slice(tokenPrincipalPrefix.length), team: teamNameOf(group), principal: name, ...token } : [],
+  return users.flatMap(({ name, groups: [group = ""], token, suspension }) =>
+    token
+      ? { name: name.slice(tokenPrincipalPrefix.length), team: teamNameOf(group), principal: name, ...token, suspension }
+      : [],
   );
 }
 

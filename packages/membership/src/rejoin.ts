@@ -12,6 +12,7 @@ import {
   withoutLostMachines,
 } from "./machines.ts";
 import { type Refusal, refuse } from "./refusal.ts";
+import { withRebuiltAccess } from "./restored-access.ts";
 import { standingRefusals } from "./standing.ts";
 
 type Change = Result<ClusterState, Refusal>;
@@ -63,12 +64,10 @@ export function recoverAt(state: ClusterState, { id, ip }: Pick<Machine, "id" | 
 export function restoredState(backup: ClusterState, nowMs: number): ClusterState {
   const masters = backup.machines.filter(({ role }) => role === "master");
   return {
-    ...withoutLostMachines(backup, masters),
+    ...withRebuiltAccess(withoutLostMachines(backup, masters), nowMs),
     // Agent machines may have seen any later revision, even one from an earlier restore of the same backup. The time exceeds
     // them all, because a cluster changes less than once per millisecond.
     revision: Math.max(backup.revision + 1_000_000, nowMs),
-    // A token may have been revoked since, and it contains the address of a lost master.
-    joinTokens: [],
   };
 }
 

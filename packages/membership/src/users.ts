@@ -37,7 +37,7 @@ export const userLimits = { users: 200, groupsInTotal: 400, groupsPerUser: 20 } 
 export function addUser(
   state: ClusterState,
   request: UserRequest,
-  password: PasswordVerifiers & Pick<UserRecord, "token" | "ssoSubject" | "ssoGroups" | "createdBy">,
+  password: PasswordVerifiers & Partial<Omit<UserRecord, "name" | "role" | "groups" | "runAs" | "framework">>,
 ): Result<ClusterState, Refusal> {
   const user = withDefaults(request);
   const problem = (password.token ? undefined : nameProblem(user.name)) ?? scopeProblem(user);
@@ -78,7 +78,8 @@ export function removeUser(state: ClusterState, name: string): Result<ClusterSta
   if (!user) return unknownUser(name);
   const users = state.users.filter((one) => one !== user);
   // Single sign-on fails while its provider is down.
-  const isLocalAdmin = ({ role, ssoSubject }: UserRecord): boolean => role === "admin" && ssoSubject === undefined;
+  const isLocalAdmin = ({ role, ssoSubject, suspension }: UserRecord): boolean =>
+    role === "admin" && ssoSubject === undefined && !suspension;
   if (isLocalAdmin(user) && !users.some(isLocalAdmin))
     return refuse("conflict", `${name} is the last user with the role admin and a password. Add another one first`);
   // A team that only this user implied is stored now, so that its policy stays.
@@ -96,21 +97,29 @@ export function withoutOrphanedAccess(state: ClusterState): ClusterState {
   };
 }
 
-/** Also ends the user's sessions. */
+/**
+ * Also ends the user's sessions, suspends its tokens and revokes its join tokens, any of which a leaked password may have created.
+ * The user itself is resumed, because only the caller has the new password.
+ */
 export function setPassword(
   state: ClusterState,
   name: string,
   { passwordSha256, publicKey, passwordSalt }: PasswordVerifiers,
+  nowMs: number,
 ): Result<ClusterState, Refusal> {
   const found = state.users.find((user) => user.name === name);
   if (!found) return unknownUser(name);
   if (found.token ?? found.ssoSubject)
     return refuse("forbidden", `${name} ${found.token ? "is a token" : "uses single sign-on"}, and cannot have a password`);
+  const changed = { ...found, passwordSha256, publicKey, passwordSalt, sessions: undefined, suspension: undefined };
+  // This replaces an earlier reason, so that `user resume --all` leaves the tokens suspended.
+  const suspension = { reason: "passwordReset", atMs: nowMs } as const;
   return ok({
     ...state,
     users: state.users.map((user) =>
-      user.name === name ? { ...user, passwordSha256, publicKey, passwordSalt, sessions: undefined } : user,
+      user === found ? changed : user.token?.createdBy === name ? { ...user, suspension } : user,
     ),
+    joinTokens: state.joinTokens.map((token) => (token.createdBy === name ? { ...token, isRevoked: true } : token)),
   });
 }
 

@@ -174,9 +174,11 @@ function localAdvice(): string {
     : ', or start a local cluster with "mesolite up"';
 }
 
-/** The message for a 401 response that rejects a token. Undefined for any other 401. @param where must not contain credentials */
+/** The message for a 401 response that names its reason. Undefined for any other 401. @param where must not contain credentials */
 export function invalidTokenText(where: string, body: string): string | undefined {
-  return codeOfResponse(401, body) === "invalidToken" ? `${where} rejected the token: ${oneLine(body.trim(), 300)}` : undefined;
+  const code = codeOfResponse(401, body);
+  if (code === "suspended") return oneLine(problemText(body), 500);
+  return code === "invalidToken" ? `${where} rejected the token: ${oneLine(body.trim(), 300)}` : undefined;
 }
 
 /** The message for a 401 response. @param where must not contain credentials */

@@ -8,6 +8,7 @@ import { columns } from "../terminal/columns.ts";
 import { addListingOptions, showListing } from "../terminal/listing.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { resume, withSuspensions } from "../user/resume.ts";
 
 /** Adds the subcommands of `token` for a cluster from `mesolite init`. */
 export function addNamedTokenCommands(token: Command): void {
@@ -32,6 +33,22 @@ export function addNamedTokenCommands(token: Command): void {
         await print(`Revoked the token ${name}.\n`);
       }),
     );
+  addAddresses(token.command("resume <name>"))
+    .description("make a suspended token work again; only for administrators")
+    .option("--team <name>", "the team, if several have a token of this name")
+    .option("--json", "print the result as JSON")
+    .action((name: string, { team }: { team?: string }, command: Command) => report(() => resumeToken(name, team, command)));
+}
+
+async function resumeToken(name: string, team: string | undefined, command: Command): Promise<void> {
+  const { tokens } = await clusterRequest(clusterClientOf(command).call("GET /tokens"));
+  const found = tokens.filter((one) => one.name === name && one.team === (team ?? one.team));
+  if (found.length === 0) throw new CommandError(`There is no token named ${name}. "mesolite token list" shows all`);
+  if (found.length > 1)
+    throw new CommandError(
+      `Several teams have a token named ${name}. Name one with --team: ${found.map((one) => one.team).join(", ")}`,
+    );
+  await resume(command, { principals: found.flatMap(({ principal }) => principal ?? []) });
 }
 
 async function createToken(name: string, command: Command): Promise<void> {
@@ -69,7 +86,9 @@ function listTokens(command: Command): Promise<void> {
       lastUsedAtMs === undefined ? "never" : `${spanText(Math.max(0, nowMs - lastUsedAtMs))} ago`,
     ]);
     const text = (): string =>
-      rows.length === 0 ? "" : columns([["NAME", "TEAM", "CREATED BY", "EXPIRES", "LAST USED"], ...rows]);
+      rows.length === 0
+        ? ""
+        : columns(withSuspensions([["NAME", "TEAM", "CREATED BY", "EXPIRES", "LAST USED"], ...rows], tokens));
     return { json: tokens, empty: 'You have no token. Create one with "mesolite token create NAME".', text };
   });
 }

@@ -11,7 +11,7 @@ export function addTokenCommand(program: Command): void {
   if (!isSigning)
     addNamedTokenCommands(
       token
-        .usage("create NAME | list | revoke NAME | PRINCIPAL --key FILE")
+        .usage("create NAME | list | revoke NAME | resume NAME | PRINCIPAL --key FILE")
         .description("Manage expiring tokens, which replace a password in CI"),
     );
   (isSigning ? token : token.command("sign", { isDefault: true }))

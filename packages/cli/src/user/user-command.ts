@@ -3,7 +3,7 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { commaList } from "../team/team-options.ts";
 import { addListingOptions } from "../terminal/listing.ts";
-import { addUser, listUsers, printAgentPassword, printIdentity, removeUser, resetPassword } from "./users.ts";
+import { addUser, listUsers, printAgentPassword, printIdentity, removeUser, resetPassword, resumeUsers } from "./users.ts";
 
 const rolesHelp = `
 Roles
@@ -24,7 +24,7 @@ Examples
 export function addUserCommand(program: Command): void {
   const user = program
     .command("user")
-    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | whoami | agent-password IP")
+    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | resume NAME... | whoami | agent-password IP")
     .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
   const subcommand = (name: string, description: string, run: (command: Command) => Promise<void>): Command => {
     const command = addAddresses(user.command(name).description(description));
@@ -51,7 +51,11 @@ export function addUserCommand(program: Command): void {
     )
     .addHelpText("after", rolesHelp);
   subcommand("remove <name>", "remove a user, and revoke its sessions, tokens and join tokens", removeUser);
-  subcommand("reset [name]", "replace a user's password with a generated one; without a name, your own", resetPassword);
+  subcommand("reset [name]", "replace a user's password, and suspend its tokens; without a name, your own", resetPassword);
+  subcommand("resume [names...]", "let suspended users in again, with their old passwords", resumeUsers).option(
+    "--all",
+    "resume all users, tokens and rules of single sign-on that a rebuild has suspended",
+  );
   subcommand("whoami", "print your user name, role, groups and teams", printIdentity);
   subcommand(
     "agent-password <ip>",

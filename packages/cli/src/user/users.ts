@@ -13,10 +13,12 @@ import { CommandError } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
 import { showListing } from "../terminal/listing.ts";
 import { cleanText, print, writeErr } from "../terminal/print.ts";
+import { resume, withSuspensions } from "./resume.ts";
 import { remainingText } from "./session-command.ts";
 
 interface UserOptions {
   readonly json?: true;
+  readonly all?: true;
   readonly role?: User["role"];
   readonly group?: readonly string[];
   readonly runAs?: readonly string[];
@@ -43,7 +45,8 @@ export function listUsers(command: Command): Promise<void> {
       runAs.join(",") || "-",
       createdBy,
     ]);
-    return { json: users, isCompact: true, text: () => columns([["NAME", "ROLE", "GROUPS", "RUN AS", "ADDED BY"], ...rows]) };
+    const table = withSuspensions([["NAME", "ROLE", "GROUPS", "RUN AS", "ADDED BY"], ...rows], users);
+    return { json: users, isCompact: true, text: () => columns(table) };
   });
 }
 
@@ -92,7 +95,18 @@ export async function resetPassword(command: Command): Promise<void> {
   const user = await applied(client.resetPassword(name));
   await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
   storePassword(command, user);
+  for (const token of user.suspended ?? [])
+    writeErr(
+      `Suspended the token ${token.name}. If it is still wanted, an administrator runs "mesolite token resume ${token.name}".\n`,
+    );
+  for (const token of user.revoked ?? []) writeErr(`Revoked the join token ${token.name}.\n`);
   writeErr(remainingText(`If the old password has leaked, check that ${user.name} created`, user.remaining ?? []));
+}
+
+export async function resumeUsers(command: Command): Promise<void> {
+  const [principals, { all = false }] = [command.args, command.opts<UserOptions>()];
+  if (all === principals.length > 0) throw new CommandError("Give either the names of users or --all");
+  await resume(command, { principals, all });
 }
 
 /** Contacts no server, because the result is derived from the caller's own password. */

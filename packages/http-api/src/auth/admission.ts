@@ -31,6 +31,8 @@ export interface ExecutorTokenConfig {
 /** Checks passwords. */
 export interface Secrets {
   readonly accepts: (principal: string, secret: Uint8Array) => boolean;
+  /** Returns the reason if the password is right, and is not accepted only because its account is suspended. */
+  readonly suspensionOf?: (principal: string, secret: Uint8Array) => string | undefined;
 }
 
 /**
@@ -49,16 +51,22 @@ export function secretsOf(
     }),
   );
   const hasHashes = [...known.values()].some(({ hashes }) => hashes.length > 0);
+  const matches = (principal: string, secret: Uint8Array): boolean => {
+    const key = credentials.get(principal);
+    if (typeof key === "object" && "publicKey" in key)
+      return [key.publicKey, ...(key.sessions ?? [])].some((publicKey) => verify?.(secret, { ...key, publicKey }));
+    // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
+    const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
+    const expected = known.get(principal);
+    return isOneOf(secret, expected?.plain) || (hash !== undefined && isOneOf(hash, expected?.hashes));
+  };
+  const suspensionOf = (principal: string): string | undefined => {
+    const entry = credentials.get(principal);
+    return typeof entry === "object" && "sha256" in entry ? entry.suspension : undefined;
+  };
   return {
-    accepts(principal, secret) {
-      const key = credentials.get(principal);
-      if (typeof key === "object" && "publicKey" in key)
-        return [key.publicKey, ...(key.sessions ?? [])].some((publicKey) => verify?.(secret, { ...key, publicKey }));
-      // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
-      const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
-      const expected = known.get(principal);
-      return isOneOf(secret, expected?.plain) || (hash !== undefined && isOneOf(hash, expected?.hashes));
-    },
+    accepts: (principal, secret) => matches(principal, secret) && suspensionOf(principal) === undefined,
+    suspensionOf: (principal, secret) => (matches(principal, secret) ? suspensionOf(principal) : undefined),
   };
 }
 
@@ -72,6 +80,8 @@ export interface Refused {
   readonly named?: string;
   /** Why the token is invalid. */
   readonly problem?: string;
+  /** Why the account is suspended, and how to resume it. Only a client with the right password learns that. */
+  readonly suspension?: string;
 }
 
 export type Admission =
@@ -128,6 +138,8 @@ function logIn({ secrets, principalOf }: AuthConfig, authorization: string | und
   if (login === undefined) return rejected;
   const { principal, secret } = login;
   if (secrets.accepts(principal, secret)) return { kind: "admitted", principal, by: "password" };
+  const suspension = secrets.suspensionOf?.(principal, secret);
+  if (suspension !== undefined) return { kind: "refused", named: principal, suspension };
   const token = principalOf && decodeUtf8(secret);
   if (principalOf && token !== undefined && looksLikeToken.test(token)) return admitPrincipal(principalOf(token), principal);
   return { kind: "refused", named: principal };

@@ -21,6 +21,8 @@ export interface HashedSecret {
   readonly otherSecrets?: readonly string[];
   /** The hashes of further passwords. */
   readonly sessions?: readonly string[];
+  /** The message with which these passwords are rejected. */
+  readonly suspension?: string;
 }
 
 /** Verifies the password that a principal of a cluster from `mesolite init` sends to the agent at `ip`. */
@@ -45,7 +47,7 @@ interface Entry {
 /**
  * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
  * A JSON entry may have `secret_sha256`, or `public_key`, `ip` and `not_before`, instead of `secret`. An entry with
- * `secret_sha256` may add a `framework_secret`. `sessions` lists further hashes or keys, and `other_secrets` further
+ * `secret_sha256` may add a `framework_secret` or a `suspension`. `sessions` lists further hashes or keys, and `other_secrets` further
  * secrets in plain text.
  * @returns the credentials, or an error message that never contains a secret
  */
@@ -76,7 +78,7 @@ export function parseCredential(text: string): Result<Credential> {
 /** Returns the secrets of an entry that are available in plain text. */
 export function plainSecretsOf(secret: Entry["secret"] | undefined): readonly string[] {
   if (typeof secret === "string") return [secret];
-  if (secret === undefined || "publicKey" in secret) return [];
+  if (secret === undefined || "publicKey" in secret || "suspension" in secret) return [];
   const first = "plain" in secret ? secret.plain : secret.frameworkSecret;
   return [...(first === undefined ? [] : [first]), ...(secret.otherSecrets ?? [])];
 }
@@ -126,6 +128,9 @@ function secretOf(entry: unknown): Result<Entry["secret"]> {
   const isHash = typeof hash === "string" && /^[0-9a-f]{64}$/i.test(hash);
   if (!isHash) return err('has an invalid "secret_sha256": expected 64 hexadecimal digits');
   const [sha256, frameworkSecret] = [hash.toLowerCase(), memberOf(entry, "framework_secret")];
+  const suspension = memberOf(entry, "suspension");
+  if (suspension !== undefined)
+    return typeof suspension === "string" ? ok({ sha256, suspension }) : err('has an invalid "suspension": expected a string');
   if (frameworkSecret === undefined) return ok({ sha256 });
   if (typeof frameworkSecret === "string" && frameworkSecret !== "") return ok({ sha256, frameworkSecret });
   return err('has an invalid "framework_secret": expected a non-empty string');

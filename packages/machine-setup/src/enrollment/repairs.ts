@@ -15,6 +15,7 @@ import {
   validate,
   validateClusterState,
   validateMachineView,
+  withKnownWithdrawals,
 } from "@mesolite/membership";
 import { silentLog } from "@mesolite/runtime";
 import {
@@ -141,9 +142,10 @@ export async function restoreInPlace(
   restored: RestoredCluster,
 ): Promise<void> {
   const { layout, config, key } = identity;
-  const { revision, externalZooKeeper } = await storedView(identity);
+  const { revision, externalZooKeeper, users } = await storedView(identity);
+  const rebuilt = revision > restored.revision ? withKnownWithdrawals(restored.state, users) : restored.state;
   const own = { ...config, ip: target.ip, keySha256: keySha256(createPublicKey(key)) };
-  const state = orThrow(restoreOn({ ...restored, state: { ...restored.state, externalZooKeeper } }, own, revision));
+  const state = orThrow(restoreOn({ ...restored, state: { ...rebuilt, externalZooKeeper } }, own, revision));
   // The agents trust only the latest keys, which also open older backups.
   const keys = identity.keys && identity.access.stage >= positionOf(restored.keys).stage ? identity.keys : restored.keys;
   const files = await filesOfOnlyMaster(identity, keys, state, true);

@@ -85,11 +85,12 @@ export async function encodeArchive(backup: Backup, sign?: (digest: Buffer) => s
   const header = { createdAtMs, encryptedKeys, passphrase, definitions: await countDefinitions(backup.marathon), cluster };
   const size = Buffer.alloc(sizeBytes);
   const blocks: Uint8Array[] = [];
-  // A restored cluster must not resume an old upgrade, or accept a session that has been revoked since.
+  // A restored cluster must not resume an old upgrade, or accept a session that has been revoked since. If a test of a
+  // rebuild used a refresh token, the provider would take that for a theft, and revoke the real cluster's token too.
   const state = {
     ...backup.state,
     upgrade: undefined,
-    users: backup.state.users.map((user) => ({ ...user, sessions: undefined })),
+    users: backup.state.users.map((user) => ({ ...user, sessions: undefined, ssoRefreshToken: undefined })),
   };
   const sections = [new Map([[stateKey, Buffer.from(JSON.stringify(state))]]), backup.marathon, backup.master];
   let contentBytes = 0;

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { RestoreChange, RestoreReport } from "@mesolite/api";
 import { errorMessage, ok, oneLine } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
-import { startRollout, type UserRecord } from "@mesolite/membership";
+import { type ClusterState, startRollout, userOf, type UserRecord, withRestoredAccess } from "@mesolite/membership";
 import { forEachInSlices } from "@mesolite/runtime";
 import { master } from "@mesolite/wire";
 import { withoutRetiredPassword } from "../frameworks/framework-secret.ts";
@@ -116,13 +116,10 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
       await context.master().call(JSON.parse(master.Call.toJsonText(call)) as Json<master.Call>);
   });
   await step("the users and teams", [...plan.users, ...plan.report.changes.filter(({ kind }) => kind === "team")], () =>
-    context.store.change((state) =>
-      ok({
-        ...state,
-        users: restoredUsers(state.users, backup.state.users, caller).map((user) => withoutRetiredPassword(context.keys, user)),
-        teams: backup.state.teams ?? [],
-      }),
-    ),
+    context.store.change((state) => {
+      const next = withRestoredAccess(state, backup.state, caller, Date.now());
+      return ok({ ...next, users: next.users.map((user) => withoutRetiredPassword(context.keys, user)) });
+    }),
   );
   // The restarts begin last, because the other steps need the leaders.
   const summary = `restore the backup of ${new Date(backup.createdAtMs).toISOString()}`;
@@ -155,9 +152,8 @@ function checkCluster({ store: { current } }: MemberContext, { state }: BackupSu
 async function planOf({ keys }: MemberContext, current: Snapshot, backup: Backup, caller: string): Promise<Plan> {
   const marathon = await marathonChanges(current.marathon, backup.marathon);
   const settings = masterPlan(current.master, backup.master);
-  const userChanges = (wanted: readonly UserRecord[]): RestoreChange[] =>
-    compare("user", byName(current.state.users), byName(wanted), userText);
-  const users = userChanges(restoredUsers(current.state.users, backup.state.users, caller));
+  const restored = withRestoredAccess(current.state, backup.state, caller, current.createdAtMs);
+  const users = userChanges(current.state, restored);
   const config = settingsPlan(reencrypted(keys, current.state), reencrypted(keys, backup.state));
   const notes = [...signatureWarnings(backup, keys), ...settings.notes, ...config.notes];
   if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
@@ -169,10 +165,14 @@ async function planOf({ keys }: MemberContext, current: Snapshot, backup: Backup
     notes.push(
       `THE DATA DOES NOT RETURN for ${oneLine(deleted.join(", "), 2_000)}, because it was deleted. If a volume backup exists, afterwards run \`mesolite volumes restore NAME --at ${new Date(current.createdAtMs).toISOString().slice(0, 19)}\``,
     );
-  if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
-  if (userChanges(restoredUsers(current.state.users, backup.state.users, "")).length > users.length)
-    notes.push(`Your own account, ${caller}, stays as it is`);
-  const changes = [...marathon, ...settings.changes, ...users, ...teamChanges(current.state, backup.state), ...config.changes];
+  if (users.some(({ action }) => action === "create"))
+    notes.push("Users that were removed return suspended. To let one in with its old password, run `mesolite user resume NAME`");
+  const kept = [...userChanges(restored, backup.state), ...teamChanges(restored, backup.state)].filter(
+    ({ action, id }) => action === "update" || id === caller,
+  );
+  if (kept.length > 0)
+    notes.push(`These keep their current permissions: ${oneLine(kept.map(({ kind, id }) => `${kind} ${id}`).join(", "), 2_000)}`);
+  const changes = [...marathon, ...settings.changes, ...users, ...teamChanges(current.state, restored), ...config.changes];
   const report = { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
   return { marathon, master: settings, users, config, report };
 }
@@ -184,23 +184,12 @@ async function planIdOf(changes: readonly RestoreChange[]): Promise<string> {
   return hash.digest("hex");
 }
 
-/** Existing users keep their passwords, because a password may have been reset after it leaked. A revoked token does not return. */
-function restoredUsers(current: readonly UserRecord[], backup: readonly UserRecord[], caller: string): UserRecord[] {
-  const now = byName(current);
-  const users = byName(
-    [...backup.filter(({ token }) => !token), ...current.filter(({ token }) => token)].map((user) => {
-      const { passwordSha256, publicKey, passwordSalt, sessions, ssoSubject } = now.get(user.name) ?? user;
-      return { ...user, passwordSha256, publicKey, passwordSalt, sessions, ssoSubject };
-    }),
-  );
-  const own = now.get(caller);
-  return [...(own ? users.set(caller, own) : users).values()];
+function userChanges(before: ClusterState, after: ClusterState): RestoreChange[] {
+  const byName = ({ users }: ClusterState): Map<string, UserRecord> => new Map(users.map((user) => [user.name, user]));
+  return compare("user", byName(before), byName(after), userText);
 }
 
-function byName(users: readonly UserRecord[]): Map<string, UserRecord> {
-  return new Map(users.map((user) => [user.name, user]));
-}
-
-function userText({ role, groups, runAs }: UserRecord): string {
+function userText(user: UserRecord): string {
+  const { role, groups, runAs } = userOf(user);
   return [role, ...(groups.length > 0 ? ["in", ...groups] : []), ...(runAs.length > 0 ? ["as", ...runAs] : [])].join(" ");
 }

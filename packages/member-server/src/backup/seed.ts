@@ -21,6 +21,8 @@ export interface RestoredCluster {
   /** The state without masters. `createCluster` adds this machine. */
   readonly state: ClusterState;
   readonly createdAtMs: number;
+  /** The revision of the state in the backup. */
+  readonly revision: number;
   readonly lostMasters: readonly Machine[];
   readonly isSigned: boolean;
   /** Leaves the stores for {@link applySeed}. Call it before `createCluster`, so that no daemon can start without them. */
@@ -39,6 +41,7 @@ export async function seedFromBackup(archive: Uint8Array, passphrase: string): P
     keys,
     state: restoredState(state, Date.now()),
     createdAtMs,
+    revision: state.revision,
     lostMasters,
     isSigned: backup.signature !== undefined,
     async saveStores(layout) {

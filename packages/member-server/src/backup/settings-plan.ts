@@ -1,6 +1,7 @@
 import type { RestoreChange } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import {
+  accessSettings,
   type ClusterState,
   daemonOfKey,
   editsBetween,
@@ -26,9 +27,14 @@ export function settingsPlan(current: ClusterState, backup: ClusterState): Setti
   const [now, then] = [settingsOf(current), backup.settings];
   const edits: SettingEdit[] = [];
   const changes: RestoreChange[] = [];
+  const kept = new Set<string>();
   const compare = (before: SettingValues, after: SettingValues, suffix = "", machineId?: string): void => {
     for (const { key, value } of editsBetween(before, after)) {
       if (key === "network.range") continue; // Like the machines, their subnets stay as they are.
+      if (accessSettings.test(key)) {
+        kept.add(key);
+        continue;
+      }
       const texts = [before[key], value].flatMap((one) => (one === undefined ? [] : oneLine(shownValue(one).value, 100)));
       const action = value === undefined ? "delete" : key in before ? "update" : "create";
       edits.push({ key, value, machineId });
@@ -47,5 +53,7 @@ export function settingsPlan(current: ClusterState, backup: ClusterState): Setti
     compare(before, after, ` on ${machine.name}`, machine.id);
   }
   const note = "Daemons whose settings change restart one machine at a time; `mesolite config history` shows the progress";
-  return { edits, changes, notes: edits.some(({ key }) => daemonOfKey(key)) ? [note] : [] };
+  const notes = edits.some(({ key }) => daemonOfKey(key)) ? [note] : [];
+  if (kept.size > 0) notes.push(`These settings decide who can log in, and stay as they are: ${[...kept].join(", ")}`);
+  return { edits, changes, notes };
 }

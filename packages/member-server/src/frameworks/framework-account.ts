@@ -1,6 +1,6 @@
 import type { Whoami } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
-import { type ClusterState, teamsOf, userOf, type UserRecord } from "@mesolite/membership";
+import { type ClusterState, suspendedText, teamsOf, userOf, type UserRecord } from "@mesolite/membership";
 import { ClusterError } from "../cluster-error.ts";
 
 /**
@@ -19,6 +19,8 @@ export function frameworkAccount(
     const remedy = "Log in, or name an account with --user. `mesolite user add NAME --role framework` creates one";
     throw new ClusterError("notFound", `${oneLine(name, 100)} is not a user account. ${remedy}`);
   }
+  const suspension = suspendedText(account);
+  if (suspension !== undefined) throw new ClusterError("forbidden", suspension);
   const { role, groups } = userOf(account);
   const teams = teamsOf(state).map((each) => each.name);
   if (role === "admin") {

@@ -1,5 +1,5 @@
 import { parseBasicLogin } from "@mesolite/http-api";
-import { type AccessChange, changeInSession, type ClusterState } from "@mesolite/membership";
+import { type AccessChange, changeInSession, type ClusterState, refuse, type UserRecord } from "@mesolite/membership";
 import type { HttpRequest } from "@mesolite/net";
 import { sha256 } from "../machine/certificates.ts";
 import type { MasterContext } from "../masters/open-master.ts";
@@ -14,7 +14,15 @@ export function accessChanger(
 ): (change: AccessChange) => Promise<ClusterState> {
   const hash = passwordHashOf(request);
   const id = replica.state.users.flatMap(({ sessions = [] }) => sessions).find((one) => one.passwordSha256 === hash)?.id;
-  return (change) => store.change((state) => changeInSession(state, id, change));
+  const isCaller = (user: UserRecord): boolean => [user, ...(user.sessions ?? [])].some((one) => one.passwordSha256 === hash);
+  const isUser = replica.state.users.some(isCaller);
+  // A client can delay the body of an authenticated request until after a password reset or a suspension.
+  return (change) =>
+    store.change((state) =>
+      isUser && !state.users.some((user) => isCaller(user) && !user.suspension)
+        ? refuse("forbidden", "Your login has ended. Log in again")
+        : changeInSession(state, id, change),
+    );
 }
 
 export function passwordHashOf({ raw }: HttpRequest): string {

@@ -1,6 +1,14 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Secrets } from "@mesolite/http-api";
-import { machinePrincipal, marathonPrincipal, rootPrincipal, teamNamesOf, unexpired, userOf } from "@mesolite/membership";
+import {
+  machinePrincipal,
+  marathonPrincipal,
+  rootPrincipal,
+  suspendedText,
+  teamNamesOf,
+  unexpired,
+  userOf,
+} from "@mesolite/membership";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedPassword, type Purpose } from "../machine/derived-secrets.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -8,7 +16,17 @@ import { acceptedKeys } from "../machine/key-generations.ts";
 import type { Replica } from "../store/replica.ts";
 import type { Caller } from "./route.ts";
 
+interface Account extends Pick<Caller, "role">, Partial<Pick<Caller, "groups" | "projects">> {
+  readonly hashes: readonly string[];
+  readonly suspendedText?: string | undefined;
+}
+
 const noHash = "-".repeat(64);
+
+function matches(secret: Uint8Array, account: Account | undefined): boolean {
+  const given = Buffer.from(sha256(secret));
+  return (account?.hashes ?? [noHash]).some((one) => timingSafeEqual(given, Buffer.from(one)));
+}
 
 /** The principals that the member daemon accepts. They come from the replica, so authentication works without a quorum. */
 export class Callers implements Secrets {
@@ -21,8 +39,13 @@ export class Callers implements Secrets {
   }
 
   accepts(principal: string, secret: Uint8Array): boolean {
-    const [given, { hashes = [noHash] } = {}] = [Buffer.from(sha256(secret)), this.#find(principal)];
-    return hashes.some((one) => timingSafeEqual(given, Buffer.from(one)));
+    const found = this.#find(principal);
+    return matches(secret, found) && found?.suspendedText === undefined;
+  }
+
+  suspensionOf(principal: string, secret: Uint8Array): string | undefined {
+    const found = this.#find(principal);
+    return matches(secret, found) ? found?.suspendedText : undefined;
   }
 
   callerOf(principal: string): Caller | undefined {
@@ -31,7 +54,7 @@ export class Callers implements Secrets {
     return found && { principal, role: found.role, groups, teams: teamNamesOf({ groups }), projects: found.projects };
   }
 
-  #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hashes: readonly string[] }) | undefined {
+  #find(principal: string): Account | undefined {
     const { config, access, keys } = this.#identity;
     if (principal === machinePrincipal(config.name)) return { role: "machine", hashes: access.secrets.map(sha256) };
     if (!keys) return undefined; // No other password may be sent to an agent machine.
@@ -50,6 +73,7 @@ export class Callers implements Secrets {
       user && {
         ...userOf(user),
         projects: user.token?.projects,
+        suspendedText: suspendedText(user),
         hashes: [user, ...(user.sessions ?? [])].map(({ passwordSha256 }) => passwordSha256),
       }
     );

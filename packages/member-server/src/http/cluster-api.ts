@@ -80,7 +80,8 @@ export class ClusterApi {
 
   /** @throws HttpError 401, or 429 after repeated wrong passwords */
   authenticate({ raw }: HttpRequest): Caller {
-    const { refusal, principal } = this.#authenticator.enter(raw, "readwrite");
+    const { refusal, principal, suspension } = this.#authenticator.enter(raw, "readwrite");
+    if (suspension !== undefined) throw new ClusterError("suspended", suspension);
     const caller = principal === undefined ? undefined : this.#callers.callerOf(principal);
     if (caller) return caller;
     const message = refusal?.status === 429 ? "Too many wrong passwords in a row. Retry later" : unauthenticated;

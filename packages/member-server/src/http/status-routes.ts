@@ -18,6 +18,7 @@ import {
   publicMachine,
   rotationWarnings,
   subnetOf,
+  suspensionWarnings,
   validate,
   withUpgrade,
 } from "@mesolite/membership";
@@ -157,6 +158,7 @@ export async function clusterStatus(context: SettingsContext, records = context.
   warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts, ...backups);
   if (store.current.settings?.values["backup.repository"]) warnings.push(...resticWarnings(machines));
   warnings.push(...(await adoptionWarnings(current, survey?.awaited)), ...channelWarnings(current), ...rotationWarnings(current));
+  warnings.push(...suspensionWarnings(current));
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",

@@ -1,6 +1,15 @@
-import { type NewUser, userRequestSchema } from "@mesolite/api";
+import { type NewUser, resumeRequestSchema, userRequestSchema } from "@mesolite/api";
 import { must } from "@mesolite/base";
-import { accessCreatedBy, addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
+import {
+  accessCreatedBy,
+  addUser,
+  type ClusterState,
+  removeUser,
+  resumeAccess,
+  setPassword,
+  suspendedPrincipals,
+  userOf,
+} from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
@@ -24,7 +33,7 @@ export const userRoutes = {
     jsonResponse({
       users: (await store.read()).users
         .filter(({ token }) => !token)
-        .map((user) => ({ ...userOf(user), createdBy: user.createdBy })),
+        .map((user) => ({ ...userOf(user), createdBy: user.createdBy, suspension: user.suspension })),
     }),
   async addUser(request, caller, context) {
     const change = accessChanger(request, context);
@@ -49,11 +58,26 @@ export const userRoutes = {
     const change = accessChanger(request, context);
     if (caller.role !== "admin" && caller.principal !== name)
       throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
-    const user = (await context.store.read()).users.map(userOf).find((one) => one.name === name);
+    const before = await context.store.read();
+    const user = before.users.map(userOf).find((one) => one.name === name);
     const { password, passwordSalt } = newPassword(context.keys, user?.role ?? "viewer");
-    const state = await change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }));
+    const state = await change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }, Date.now()));
     context.log.info(`${caller.principal} reset the password of the user ${name}`);
     await awaitReload(context);
-    return jsonResponse({ ...withPassword(state, name, password), remaining: accessCreatedBy(state, name, Date.now()) });
+    const [suspended, revoked, remaining] = ["token", "joinToken", "channel"].map((wanted) =>
+      accessCreatedBy(before, name, Date.now()).filter(({ kind }) => kind === wanted),
+    );
+    return jsonResponse({ ...withPassword(state, name, password), suspended, revoked, remaining });
+  },
+  async resumeAccess(request, caller, context) {
+    const change = accessChanger(request, context);
+    const body = await readJsonBody(request, resumeRequestSchema);
+    const before = suspendedPrincipals(await context.store.read());
+    const suspended = suspendedPrincipals(await change((current) => resumeAccess(current, body, Date.now())));
+    const resumed = before.filter((name) => !suspended.includes(name));
+    context.audit.recordSubjects(request.raw, resumed);
+    context.log.info(`${caller.principal} resumed ${resumed.join(", ") || "no account"}`);
+    await awaitReload(context);
+    return jsonResponse({ resumed, suspended });
   },
 } satisfies Routes<MasterContext & { readonly audit: AuditLog }>;

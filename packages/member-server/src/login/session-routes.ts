@@ -1,16 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { type EndedSession, type SessionRequest, sessionRequestSchema, ssoRequestSchema } from "@mesolite/api";
-import { ok, oneLine } from "@mesolite/base";
+import { ok } from "@mesolite/base";
 import {
   addSession,
-  parseSsoRoles,
   refuse,
   revokeSession,
   sessionsFor,
-  settingsOf,
+  ssoRefusalText,
+  suspendedText,
   type UserRecord,
   withoutSessions,
-  withSsoUser,
+  withSsoLogin,
 } from "@mesolite/membership";
 import {
   browserSession,
@@ -27,9 +27,9 @@ import { passwordHashOf } from "../http/access-changer.ts";
 import { awaitReload } from "../http/await-reload.ts";
 import { type Caller, readJsonBody, type Routes } from "../http/route.ts";
 import { verifiersOf } from "../machine/passwords.ts";
-import { decodeValue } from "../settings/encrypted-values.ts";
+import { encryptValue } from "../settings/encrypted-values.ts";
 import type { SettingsContext } from "../settings/survey-settings.ts";
-import type { LoginSetting } from "./sso-provider.ts";
+import { loginSettings } from "./login-settings.ts";
 
 export interface SessionContext extends SettingsContext {
   readonly audit: AuditLog;
@@ -39,12 +39,14 @@ export interface SessionContext extends SettingsContext {
 type Account = Pick<UserRecord, "name" | "passwordSha256">;
 
 export const sessionRoutes = {
-  getLoginMethods: (_request, _caller, context) => jsonResponse({ hasSso: settingIn(context)("issuer") !== undefined }),
+  getLoginMethods: (_request, _caller, context) => jsonResponse({ hasSso: loginSettings(context)("issuer") !== undefined }),
 
   async startSso(request, _caller, context) {
     const { origin, challenge, port } = await readJsonBody(request, ssoRequestSchema);
     const { authorizationUrl } = await import("./sso-provider.ts");
-    return jsonResponse({ url: await authorizationUrl(settingIn(context), origin, challenge, port, clientAddress(request.raw)) });
+    return jsonResponse({
+      url: await authorizationUrl(loginSettings(context), origin, challenge, port, clientAddress(request.raw)),
+    });
   },
 
   finishSso({ query }) {
@@ -57,7 +59,7 @@ export const sessionRoutes = {
     const account = sso
       ? await ssoAccount(context, request, sso)
       : { name: context.authenticate(request).principal, passwordSha256: passwordHashOf(request) };
-    const [password, seconds] = [clusterPassword(randomBytes(32)), 3_600 * Number(settingIn(context)("session_hours"))];
+    const [password, seconds] = [clusterPassword(randomBytes(32)), 3_600 * Number(loginSettings(context)("session_hours"))];
     const times = { createdAtMs: Date.now(), expiresAtMs: Date.now() + seconds * 1_000 };
     const session = { id: randomBytes(5).toString("hex"), client, from: clientAddress(request.raw), ...times };
     // A session that could create the next one would never expire.
@@ -106,30 +108,21 @@ export const sessionRoutes = {
   },
 } satisfies Routes<SessionContext>;
 
-function settingIn({ store, keys, catalog }: SettingsContext): LoginSetting {
-  return (name) => {
-    const stored = settingsOf(store.current).values[`login.${name}`];
-    return stored ? decodeValue(keys, stored) : catalog.specs.get(`login.${name}`)?.default;
-  };
-}
-
 async function ssoAccount(
   context: SessionContext,
   { raw }: HttpRequest,
   sso: NonNullable<SessionRequest["sso"]>,
 ): Promise<Account> {
-  const setting = settingIn(context);
-  const identity = await (await import("./sso-provider.ts")).identityOf(setting, sso, clientAddress(raw));
+  const { identityOf } = await import("./sso-provider.ts");
+  const { grant, ...identity } = await identityOf(loginSettings(context), sso, clientAddress(raw));
   context.audit.recordSubjects(raw, [identity.name]);
-  const roles = parseSsoRoles(setting("roles") ?? "") ?? [];
-  const { users } = await context.store.change((state) => withSsoUser(state, roles, identity, verifiersOf(clusterPassword())));
+  const refreshToken = grant && encryptValue(context.keys, JSON.stringify(grant));
+  const login = { password: verifiersOf(clusterPassword()), refreshToken, nowMs: Date.now() };
+  const { users } = await context.store.change((state) => withSsoLogin(state, identity, login));
   const user = users.find(({ ssoSubject }) => ssoSubject === identity.subject);
-  const groups = oneLine(identity.groups.join(", "), 300) || "none";
-  if (!user)
-    throw new ClusterError(
-      "forbidden",
-      `${oneLine(identity.name, 100)} has no access to this cluster. The setting login.roles names none of your groups (${groups})`,
-    );
+  if (!user) throw new ClusterError("forbidden", ssoRefusalText(identity));
+  const suspension = suspendedText(user);
+  if (suspension !== undefined) throw new ClusterError("suspended", suspension);
   context.audit.recordPrincipal(raw, user.name);
   return user;
 }

@@ -14,7 +14,7 @@ import { acceptedKeys, advancedKeys } from "./key-generations.ts";
 import type { ClusterKeys } from "./machine-config.ts";
 import { serviceVerifiers } from "./passwords.ts";
 
-/** Returns the part of the state that agent machines receive. It has no password hashes and no join tokens. */
+/** Returns the part of the state that agent machines receive. It has no password hashes, join tokens or suspended accounts. */
 export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
   const { revision, clusterId, name, externalZooKeeper, users, rotation } = state;
   // All masters must send the same view for a revision, also one that has yet to save the keys for it.
@@ -25,14 +25,16 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     clusterId,
     name,
     ...(externalZooKeeper !== undefined && { externalZooKeeper }),
-    users: users.map((user) => ({
-      ...storedUser(userOf(user)),
-      publicKey: user.publicKey,
-      ...(user.sessions && { sessions: user.sessions.map(({ publicKey, expiresAtMs }) => ({ publicKey, expiresAtMs })) }),
-      ...(user.token && {
-        token: { expiresAtMs: user.token.expiresAtMs, ...(user.token.projects && { projects: user.token.projects }) },
-      }),
-    })),
+    users: users
+      .filter(({ suspension }) => !suspension)
+      .map((user) => ({
+        ...storedUser(userOf(user)),
+        publicKey: user.publicKey,
+        ...(user.sessions && { sessions: user.sessions.map(({ publicKey, expiresAtMs }) => ({ publicKey, expiresAtMs })) }),
+        ...(user.token && {
+          token: { expiresAtMs: user.token.expiresAtMs, ...(user.token.projects && { projects: user.token.projects }) },
+        }),
+      })),
     teams: teamsOf(state),
     masters,
     addresses: state.machines.map(({ ip }) => ip),

@@ -1,6 +1,6 @@
 import { isLoopback } from "@mesolite/base";
 import { parseSsoRoles } from "@mesolite/membership";
-import { flag } from "@mesolite/runtime";
+import { flag, inRange } from "@mesolite/runtime";
 
 function parseIssuer(text: string): string | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
@@ -27,10 +27,22 @@ export const loginFlags = [
     "scopes",
     "string",
     undefined,
-    "Scopes to request, separated by spaces. The default is openid, profile, email, and groups if the provider has it",
+    "Scopes to request, separated by spaces. The default is openid, profile and email, with groups and offline_access if the provider has them",
   ),
   flag("groups_claim", "string", "groups", "Claim that lists a person's groups"),
-  flag("roles", "string", undefined, "Access for each group of the provider. People in none of these groups cannot log in", {
-    meaning: { expected: "a list such as ops=admin,shop-developers=/shop,staff=viewer", convert: parseSsoRoles },
+  flag("roles", "string", undefined, "Access for each group, e-mail address or @domain. Other people cannot log in", {
+    meaning: { expected: "a list such as ops=admin,ann@example.com=/shop,@example.com=viewer", convert: parseSsoRoles },
   }),
+  flag("check_seconds", "int", "300", "Time between the requests that ask the provider whether each person still has access", {
+    meaning: inRange(1, 86_400, "1 to 86400"),
+  }),
+  flag(
+    "unconfirmed_hours",
+    "int",
+    "168",
+    "Time without a confirmation by the provider after which a person and their tokens are suspended",
+    {
+      meaning: inRange(1, 8_784, "1 to 8784"),
+    },
+  ),
 ] as const;

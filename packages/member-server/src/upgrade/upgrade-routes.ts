@@ -3,6 +3,7 @@ import { stat } from "node:fs/promises";
 import { maxPackageBytes, type UpgradePackage, type UpgradePlan, upgradeRequestSchema } from "@mesolite/api";
 import {
   cancelUpgrade,
+  checkDowngrade,
   checkNoRollout,
   planUpgrade,
   refuse,
@@ -68,7 +69,7 @@ export const upgradeRoutes = {
     if (running?.packages.length === packages.length && running.packages.every(({ sha256 }) => body.packages.includes(sha256)))
       return jsonResponse({ version, steps: [], notes: [], upgrade: upgradeOf(before) } satisfies UpgradePlan);
     orThrow(checkNoRollout(before));
-    const plan = orThrow(planUpgrade(await clusterStatus(context), goal, version));
+    const plan = orThrow(checkDowngrade(before, goal, orThrow(planUpgrade(await clusterStatus(context), goal, version))));
     if (isDryRun) return jsonResponse(plan);
     const state = await store.change((latest) =>
       latest.upgrade?.id === before.upgrade?.id

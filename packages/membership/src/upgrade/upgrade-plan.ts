@@ -88,6 +88,24 @@ export function planUpgrade(facts: UpgradeFacts, goal: UpgradeGoal, version: str
   return ok({ version, steps, notes: [...notes] });
 }
 
+/** The releases up to this one do not know suspensions, and would admit those accounts. */
+const lastWithoutSuspensions = "0.5.0";
+
+export function checkDowngrade(
+  { users }: ClusterState,
+  { isRollback }: UpgradeGoal,
+  plan: UpgradePlan,
+): Result<UpgradePlan, Refusal> {
+  const step = plan.steps.find(
+    ({ from, to }) => (isRollback || isOlderVersion(to, from)) && !isOlderVersion(lastWithoutSuspensions, to),
+  );
+  if (!step || !users.some(({ suspension }) => suspension)) return ok(plan);
+  return refuse(
+    "conflict",
+    `${step.to} would admit the suspended users and tokens. Remove or resume them first; see \`mesolite user list\` and \`mesolite token list\``,
+  );
+}
+
 /** No agent is ever newer than a master. The leaders are the last masters, which saves elections. */
 function inOrder(machines: readonly Row[], { masterLeader, marathonLeader }: UpgradeFacts, isRollback: boolean): Row[] {
   const rank = ({ name, role }: Row): number =>

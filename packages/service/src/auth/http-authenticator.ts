@@ -9,7 +9,7 @@ import {
   type Realm,
   type Refused,
 } from "@mesolite/http-api";
-import { clientAddress, hasGeneratedPassword, type HttpResponse, sessionHeader, textResponse } from "@mesolite/net";
+import { clientAddress, hasGeneratedPassword, type HttpResponse, jsonResponse, sessionHeader, textResponse } from "@mesolite/net";
 import { type Log, ThrottledLog } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
 import { toResponse } from "../http/table-responses.ts";
@@ -25,6 +25,8 @@ export interface Caller {
 export interface Entry extends Caller {
   /** The error response, if the request is rejected. */
   readonly refusal?: HttpResponse;
+  /** The message of the refusal, if the account is suspended. */
+  readonly suspension?: string;
 }
 
 const anonymous: Entry = {};
@@ -80,7 +82,11 @@ export class HttpAuthenticator {
     const auth = this.#auth;
     if (auth === undefined) return anonymous;
     const admission = admit(auth, realm, request.headers.authorization);
-    if (admission.kind === "refused") return { refusal: this.#refuse(request, admission, auth, realm) };
+    if (admission.kind === "refused") {
+      const { suspension } = admission;
+      if (suspension === undefined) return { refusal: this.#refuse(request, admission, auth, realm) };
+      return { refusal: jsonResponse({ code: "suspended", message: suspension }, 401), suspension };
+    }
     if ("executor" in admission) return { executor: admission.executor };
     if (!("principal" in admission)) return anonymous;
     const { principal, by } = admission;

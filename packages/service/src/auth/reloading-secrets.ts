@@ -8,5 +8,8 @@ const sha256 = (secret: Uint8Array): string => createHash("sha256").update(secre
 /** Checks passwords against the current content of a credentials file. */
 export function reloadingSecrets(credentials: Reloading<Credentials>): Secrets {
   const secrets = derivedFrom(credentials, (current) => secretsOf(current, sha256, verifyAgentPassword));
-  return { accepts: (principal, secret) => secrets.current.accepts(principal, secret) };
+  return {
+    accepts: (principal, secret) => secrets.current.accepts(principal, secret),
+    suspensionOf: (principal, secret) => secrets.current.suspensionOf?.(principal, secret),
+  };
 }

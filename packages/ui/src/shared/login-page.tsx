@@ -1,10 +1,10 @@
 import type { SessionRequest } from "@mesolite/api";
-import { type ClientOptions, ClusterClient } from "@mesolite/client";
+import { ClientError, type ClientOptions, ClusterClient } from "@mesolite/client";
 import { type ReactNode, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { Button } from "./button.tsx";
 import { Mark } from "./frame-layout.tsx";
-import { clientOptions, csrfHeader, errorText, statusOf } from "./http.ts";
+import { clientOptions, csrfHeader, errorText } from "./http.ts";
 import { catalogue, switchLanguage } from "./language.ts";
 import { messages as shared } from "./messages.ts";
 import { hasSession, sessionKey } from "./session.ts";
@@ -46,7 +46,9 @@ function LoginPage(): ReactNode {
     setPending(true);
     setProblem(undefined);
     work
-      .catch((error: Error) => setProblem(statusOf(error) === 401 ? messages.wrong : errorText(error)))
+      .catch((error: Error) =>
+        setProblem(error instanceof ClientError && error.code === "unauthenticated" ? messages.wrong : errorText(error)),
+      )
       .finally(() => setPending(false));
   };
   useEffect(() => {

@@ -13,6 +13,7 @@ import { whoami } from "../use-read-only.ts";
 import { Choice, RemoveButton, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
 import { cluster, listPollMs, tokenList } from "./queries.ts";
+import { AccountName } from "./resume.tsx";
 import { Expiry, Section } from "./section.tsx";
 import { TextField, wordsOf } from "./text-field.tsx";
 import { Users } from "./users.tsx";
@@ -175,7 +176,7 @@ function lastColumns<Row extends Session | NamedToken>(
 }
 
 const tokenColumns: CellColumn<NamedToken>[] = [
-  { key: "name", title: texts.name, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+  { key: "name", title: texts.name, value: ({ name }) => name, cell: (token) => <AccountName {...token} /> },
   { key: "team", title: texts.team, value: ({ team, projects }) => (projects ? `${team}/${projects.join(", ")}` : team) },
   { key: "creator", title: messages.createdBy, isOptional: true, value: ({ createdBy }) => createdBy },
   {

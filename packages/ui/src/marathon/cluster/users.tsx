@@ -9,6 +9,7 @@ import { useAction } from "../use-action.ts";
 import { Choice, ConfirmRemoval, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
 import { channelList, cluster, tokenList, users } from "./queries.ts";
+import { AccountName, ResumeAfterRebuild } from "./resume.tsx";
 import { Section } from "./section.tsx";
 import { TextField, wordsOf } from "./text-field.tsx";
 
@@ -20,6 +21,7 @@ export function Users({ self }: { self: string }): ReactNode {
   const action = <Button onClick={() => setAdding(true)}>{messages.addUser}</Button>;
   return (
     <>
+      <ResumeAfterRebuild />
       <Section title={messages.users} action={action} query={query}>
         {(rows) => (
           <DataTable
@@ -67,7 +69,12 @@ function Leftovers({ name, all }: { name: string; all: readonly User[] }): React
 
 function columns(remove: (name: string) => void): CellColumn<User>[] {
   return [
-    { key: "name", title: messages.user, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+    {
+      key: "name",
+      title: messages.user,
+      value: ({ name }) => name,
+      cell: ({ name, suspension }) => <AccountName name={name} suspension={suspension} />,
+    },
     { key: "role", title: messages.role, value: ({ role }) => messages.userRoles[role] },
     { key: "groups", title: messages.userGroups, isOptional: true, value: ({ groups }) => groups.join(", ") },
     { key: "runAs", title: messages.runAs, isOptional: true, value: ({ runAs }) => runAs.join(", ") },
