@@ -101,6 +101,19 @@ test("interleaves instances in time order, and selects lines with --since", asyn
   });
 });
 
+test("--grep searches lines of text, and fails on a pattern that is too slow", async () => {
+  await deploy({ id: "/till", cmd: "echo Échec; printf 'Größe %0150000d b\\n' 0; sleep 1000" });
+  await waitForOutput(["logs", "/till", "--grep", "b$"], /^Größe 0{150000} b$/m);
+  const [task] = ((await json(`${marathon}/v2/apps/till/tasks`)) as { tasks: { id: string }[] }).tasks;
+  // The CLI itself searches the log of a single task.
+  for (const name of ["/till", task!.id]) {
+    const search = (pattern: string) => runProgram("mesolite", ["logs", name, "-i", "--grep", pattern], { env });
+    expect(await search("échec")).toEqual({ status: 0, output: "Échec\n" });
+    expect((await search("^gr[öo]ße.* B$")).output).toMatch(/^Größe 0{150000} b\n$/);
+    expect(await search("(0+)+b")).toEqual({ status: 1, output: "The pattern takes too long to match. Use a simpler one\n" });
+  }
+});
+
 test("exits when the reader closes the pipe", async () => {
   await deploy({ id: "/long", cmd: "seq 3000000; sleep 1000" });
   await waitForOutput(["logs", "/long", "-n", "1"], /^3000000$/m);

@@ -51,6 +51,20 @@ test("--since drops older lines, and --timestamps marks an unknown time", async 
   expect(printed).toEqual([`${"-".padEnd(24)} old`, "1970-01-01T00:00:00.020Z 20 a"]);
 });
 
+test("--grep matches a long line as one text", async () => {
+  const line = `10 Échec ${"x".repeat(70_000)} 😀`;
+  const file = {
+    ...fileOf(() => `${line}\n20 b\n`),
+    read: async (offset: number) => {
+      const text = `${line}\n20 b\n`.slice(offset, offset + 66_000);
+      return { text, next: offset + text.length };
+    },
+  };
+  const { printed, tasks, timeline } = setUp({ grep: "échec x+ .$", ignoreCase: true }, file);
+  await timeline.printTails(tasks, Infinity, false);
+  expect(printed.map((text) => text === line)).toEqual([true]);
+});
+
 test("an unreachable agent is reported, and the other logs are printed", async () => {
   const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => stderr.mockRestore());
