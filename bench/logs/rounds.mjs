@@ -50,12 +50,18 @@ if (daemons.length < 5) throw new Error("the daemons were not found");
 let grownMB = 0;
 setInterval(() => (grownMB = Math.max(grownMB, ...daemons.map(({ pid, beforeMB }) => residentMB(pid) - beforeMB))), 100);
 const searches = [];
-for (const [name, grep] of Object.entries({ string: "payment 4711", expression: "payment [0-9]+ declined" })) {
+for (const [name, grep, ignoreCase = false] of [
+  ["string", "payment 4711"],
+  ["expression", "payment [0-9]+ declined"],
+  ["ignoring case", "PAYMENT 4711", true],
+]) {
   const [figures, floors] = [[], []];
   for (let round = 0; round < rounds; round++) {
-    floors.push(await timed(() => sh(`LC_ALL=C grep -hE '${grep}' ${files}`)));
+    floors.push(await timed(() => sh(`LC_ALL=C grep -hE${ignoreCase ? "i" : ""} '${grep}' ${files}`)));
     figures.push(
-      await timed(async () => (await fetch(`${marathon}/v2/logs?${new URLSearchParams({ app: app.id, grep })}`)).text()),
+      await timed(async () =>
+        (await fetch(`${marathon}/v2/logs?${new URLSearchParams({ app: app.id, grep, ignoreCase })}`)).text(),
+      ),
     );
   }
   searches.push({ name, figures, floors });

@@ -79,7 +79,7 @@ test("a command fails if its output cannot be stored", async () => {
 test.each([
   [["convert"], "name too long"],
   [["example", "postgres"], "name too long"],
-  [["history", "--marathon", "http://127.0.0.1:1"], "is too long"],
+  [["artifact", "list", "--marathon", "http://127.0.0.1:1"], "is too long"],
 ])("mesolite %j explains a very long argument", async (args, message) => {
   const { status, output } = await runProgram("mesolite", [...args, "a".repeat(100_000)]);
   expect([status, output.includes(message), output.trimEnd().split("\n").length]).toEqual([1, true, 1]);

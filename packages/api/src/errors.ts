@@ -34,6 +34,7 @@ export const errorCodes = {
   changeRefused: "The request has `enforce`, and the change would cause a harm that it does not accept. `objections` lists them.",
   conflict: "The request conflicts with the current state, and no more specific code applies.",
   runTooLarge: "The job run could not start even if the cluster were empty.",
+  patternTooSlow: "The pattern of a log search takes too long to match.",
   tooManyDeployments: "The limit of --max_running_deployments is reached.",
   tooManyRequests: "Too many requests are in progress. Retry later.",
   payloadTooLarge: "The body is too large.",

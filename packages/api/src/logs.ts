@@ -9,7 +9,7 @@ export const logQueryFields = {
   since: time("The earliest time").optional(),
   until: time("The time before which the lines were written. The default is now").optional(),
   grep: string("A JavaScript regular expression that each line must contain.").optional(),
-  ignoreCase: boolean("Makes `grep` ignore the case of ASCII letters.").optional(),
+  ignoreCase: boolean("Makes `grep` ignore the case.").optional(),
   stream: stream.describe("The default is both.").optional(),
   last: integer("Returns only this many lines, newest first. The default is all lines, oldest first.").optional(),
 };
@@ -25,7 +25,7 @@ const logLineSchema = object(
     taskId: string("The task."),
     host: string("The task's machine."),
     stream,
-    text: string("The line, without its line break. A line of more than 64 KiB may be split."),
+    text: string("The line, without its line break. A line of more than 1 MiB is split."),
   },
   "A line of a log.",
 );
@@ -34,7 +34,7 @@ export type LogLine = Infer<typeof logLineSchema>;
 const logGapSchema = object(
   {
     reason: string(
-      "`unavailable`: the machine was not searched completely. `expired`: it has deleted the logs of the tasks that ended before `untilMs`. `rotated`: rotation has deleted a task's lines before `untilMs`. `unreadable`: a task's log cannot be read.",
+      "`unavailable`: the machine was not searched completely. `expired`: it has deleted the logs of the tasks that ended before `untilMs`. `rotated`: rotation has deleted a task's lines before `untilMs`. `unreadable`: a task's log cannot be read. `split`: a line of more than 1 MiB was searched in pieces.",
     ),
     host: string("The machine."),
     taskId: string("The task.").optional(),
@@ -52,6 +52,10 @@ export const logRecordSchema = object(
     lines: array(logLineSchema, "The next lines.").optional(),
     gaps: array(logGapSchema, "What the search has missed.").optional(),
     isLast: boolean("Marks the last record. A response without it was cut short.").optional(),
+    error: object(
+      { code: enumOf(["patternTooSlow"], "The error code."), message: string("The error, in English.") },
+      "In place of `isLast`, the reason why the search has failed.",
+    ).optional(),
   },
   "One line of the response to a search. An empty record shows that the search continues.",
 ).named("LogRecord");

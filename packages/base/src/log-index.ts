@@ -8,6 +8,9 @@
 export const logStreams = ["stdout", "stderr"] as const;
 export type LogStream = (typeof logStreams)[number];
 
+/** A longer line is searched in pieces, because a search holds one line of each log in memory. */
+export const maxLogLineBytes = 2 ** 20;
+
 export interface LogIndexEntry {
   readonly inode: number;
   /** Number of bytes of the stream that precede this file. */

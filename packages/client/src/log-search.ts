@@ -19,6 +19,7 @@ export async function* searchLogs(
     rest = texts.pop() ?? "";
     if (rest.length > maxRecordChars || !texts.every((text) => text.startsWith("{"))) break;
     for (const record of texts.map((text) => JSON.parse(text) as LogRecord)) {
+      if (record.error) throw new ClientError(record.error.code, record.error.message, context);
       isComplete = record.isLast === true;
       yield record;
     }

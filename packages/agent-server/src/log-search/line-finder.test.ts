@@ -36,7 +36,7 @@ test.each([
   ["failed$", "failed\r"],
   ['{"a"\\:\\-1', '{"a":-1}'],
 ])("%j finds %j after bytes that are not UTF-8", (pattern, line) => {
-  const block = Buffer.concat([Buffer.from([0xff, 0xe4, 0xb8, 0x0a]), Buffer.from(`über\n${line}\nlast\n`)]);
+  const block = Buffer.concat([Buffer.from([0xff, 0xff, 0xe4, 0xb8, 0x0a]), Buffer.from(`über\n${line}\nlast\n`)]);
   expect(found(pattern, true, block)).toEqual([line]);
 });
 

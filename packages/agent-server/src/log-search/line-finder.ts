@@ -1,5 +1,6 @@
 /** Finds the lines of a block that contain a pattern, in a bounded time whatever the pattern and the block are. */
-import { createContext, Script } from "node:vm";
+import { type LogPattern, logPattern } from "@mesolite/api/log-pattern";
+import { unlessSlow } from "@mesolite/runtime/unless-slow";
 
 export type Span = readonly [start: number, end: number];
 
@@ -14,48 +15,50 @@ const newline = 0x0a;
 export const maxSpans = 4_096;
 const timeoutMs = 20;
 
-/** Both the pattern and the log are read as bytes, as `grep` does in the C locale. */
-export function lineFinder(pattern = "", ignoreCase = false): LineFinder {
-  const bytes = Buffer.from(pattern);
-  if (pattern === "") return { maxBytes: 2 ** 16, find: (block) => spansOf(block, (from) => from) };
-  if (!ignoreCase && !/[$()*+.?[\\\]^{|}]/.test(pattern))
+export function lineFinder(source = "", ignoreCase = false): LineFinder {
+  if (source === "") return { maxBytes: 2 ** 16, find: (block) => spansOf(block, (from) => from) };
+  const bytes = Buffer.from(source);
+  if (!ignoreCase && !/[$()*+.?[\\\]^{|}]/.test(source))
     return { maxBytes: 2 ** 20, find: (block) => spansOf(block, (from) => block.indexOf(bytes, from)) };
-  const expression = new RegExp(bytes.toString("latin1"), ignoreCase ? "gim" : "gm");
-  const search = (text: string, from: number): number => {
-    expression.lastIndex = from;
-    return expression.exec(text)?.index ?? -1;
-  };
+  const pattern = logPattern(source, ignoreCase);
   const find = (block: Buffer): ReturnType<LineFinder["find"]> => {
-    const text = block.toString("latin1");
-    // A match in the block may span several lines.
-    return spansOf(block, (from) => search(text, from))?.filter((span) => search(text.slice(...span), 0) >= 0);
+    const text = block.toString();
+    const spans = unlessSlow(timeoutMs, () => matchingSpans(text, pattern));
+    return spans && text.length < block.length ? inBytes(spans, text, block) : spans;
   };
-  return { maxBytes: 2 ** 18, find: (block) => unlessSlow(() => find(block)) };
+  return { maxBytes: 2 ** 19, find };
 }
 
 function spansOf(block: Buffer, nextMatch: (from: number) => number): readonly Span[] | undefined {
   const spans: Span[] = [];
   for (let from = 0; from < block.length;) {
     const at = nextMatch(from);
+    if (at < 0) break;
     const start = at > from ? block.lastIndexOf(newline, at - 1) + 1 : from;
-    if (at < 0 || start === block.length) break;
     from = block.indexOf(newline, at) + 1 || block.length + 1;
     if (spans.push([start, from - 1]) > maxSpans) return undefined;
   }
   return spans;
 }
 
-let runner: { readonly script: Script; readonly context: Record<string, unknown> } | undefined;
-
-/** The timeout of a script is the only way to interrupt a regular expression. RE2JS needs none, but is a hundred times slower. */
-function unlessSlow<T>(work: () => T): T | undefined {
-  runner ??= { script: new Script("work()"), context: createContext() };
-  runner.context["work"] = work;
-  try {
-    return runner.script.runInContext(runner.context, { timeout: timeoutMs }) as T;
-  } catch {
-    return undefined;
-  } finally {
-    runner.context["work"] = undefined;
+function matchingSpans(text: string, { nextCandidate, matches }: LogPattern): readonly Span[] | undefined {
+  const spans: Span[] = [];
+  for (let from = 0; from < text.length;) {
+    const at = nextCandidate(text, from);
+    const start = at > from ? text.lastIndexOf("\n", at - 1) + 1 : from;
+    if (at < 0 || start === text.length) break;
+    from = text.indexOf("\n", at) + 1 || text.length + 1;
+    if (matches(text.slice(start, from - 1)) && spans.push([start, from - 1]) > maxSpans) return undefined;
   }
+  return spans;
+}
+
+/** Counts lines instead of characters, because the text does not show how many invalid bytes it has replaced. */
+function inBytes(spans: readonly Span[], text: string, block: Buffer): readonly Span[] {
+  let [char, byte] = [0, 0];
+  return spans.map(([start]) => {
+    for (; char < start; char = text.indexOf("\n", char) + 1) byte = block.indexOf(newline, byte) + 1;
+    const end = block.indexOf(newline, byte);
+    return [byte, end < 0 ? block.length : end];
+  });
 }

@@ -1,5 +1,6 @@
 import type { TaskSandbox } from "@mesolite/agent";
 import type { LogLine, LogQuery } from "@mesolite/api";
+import { SlowPatternError } from "@mesolite/api/log-pattern";
 import { errorMessage, type LogStream } from "@mesolite/base";
 import { type AttachedFiles, type ContinuousFile, firstLineSince, LineTimes } from "@mesolite/net";
 import type { LineSource, SearchContext } from "@mesolite/service";
@@ -11,9 +12,8 @@ export interface Search extends SearchContext {
   readonly host: string;
   readonly query: LogQuery & { readonly until: number };
   readonly finder: LineFinder;
+  /** Holds the longest line that is not split. */
   readonly buffer: Buffer;
-  /** Set when the pattern has turned out to be too slow. */
-  isGivenUp?: true;
 }
 
 const newline = 0x0a;
@@ -30,6 +30,7 @@ export class LogCursor implements LineSource {
   readonly #isBackward: boolean;
   /** The bytes that are left to search. */
   #range: { start: number; end: number } | undefined;
+  #hasSplitLine = false;
 
   constructor(search: Search, { taskId, path, endedAtMs }: TaskSandbox, stream: LogStream) {
     this.#search = search;
@@ -40,8 +41,8 @@ export class LogCursor implements LineSource {
   }
 
   async next(): Promise<readonly LogLine[] | undefined> {
-    const { files, onGap, host, isGivenUp } = this.#search;
-    if (isGivenUp || (this.#range && this.#range.start >= this.#range.end)) return undefined;
+    const { files, onGap, host } = this.#search;
+    if (this.#range && this.#range.start >= this.#range.end) return undefined;
     let [file, times]: [ContinuousFile?, LineTimes?] = [];
     try {
       file = await files.openContinuous(this.#path);
@@ -49,6 +50,7 @@ export class LogCursor implements LineSource {
       times = await LineTimes.open((path) => files.open(path), this.#path);
       return await (this.#range ? this.#scan(file, times, this.#range) : this.#locate(file, times));
     } catch (error) {
+      if (error instanceof SlowPatternError) throw error;
       return void onGap({ reason: "unreadable", host, taskId: this.#origin.taskId, message: errorMessage(error).trim() });
     } finally {
       await Promise.allSettled([file?.close(), times?.close()]);
@@ -79,7 +81,7 @@ export class LogCursor implements LineSource {
 
   /** Reads growing blocks until one has a match. */
   async #scan(file: ContinuousFile, times: LineTimes, range: { start: number; end: number }): Promise<readonly LogLine[]> {
-    const { buffer, finder, signal, host, onGap } = this.#search;
+    const { buffer, finder, signal } = this.#search;
     const isBackward = this.#isBackward;
     for (let [size, timeouts] = [batch.bytes, 0]; range.start < range.end && !signal.aborted;) {
       const length = Math.min(size, range.end - range.start);
@@ -88,16 +90,17 @@ export class LogCursor implements LineSource {
         if (await this.#skipDeleted(file, times, range)) continue;
         throw new Error("the log was truncated during the search");
       }
-      const block = length === range.end - range.start ? read : wholeLines(read, isBackward);
+      let block = length === range.end - range.start ? read : wholeLines(read, isBackward);
+      if (block.length === 0 && length < buffer.length) {
+        size = Math.min(2 * size, buffer.length);
+        continue;
+      }
+      if (block.length === 0) block = this.#pieceOfLine(read);
       const offset = isBackward ? range.end - block.length : range.start;
       const spans = finder.find(block);
-      size = spans ? Math.min(2 * size, buffer.length) : Math.max(size / 4, maxSpans);
+      size = spans ? Math.min(2 * size, finder.maxBytes) : Math.max(size / 4, maxSpans);
       timeouts = spans ? 0 : timeouts + 1;
-      if (timeouts === maxTimeouts) {
-        this.#search.isGivenUp = true;
-        onGap({ reason: "unavailable", host, message: "the pattern takes too long to match. Use a simpler one" });
-        break;
-      }
+      if (timeouts === maxTimeouts) throw new SlowPatternError();
       if (!spans) continue;
       const taken = nearest(spans, isBackward);
       const [first, last] = taken.length < spans.length ? [taken[0], taken.at(-1)] : [];
@@ -114,12 +117,24 @@ export class LogCursor implements LineSource {
     }
     return [];
   }
+
+  /** Removes the character at the far end of a block, which may be incomplete. */
+  #pieceOfLine(block: Buffer): Buffer {
+    const [{ host, taskId }, { query, onGap }] = [this.#origin, this.#search];
+    if (!this.#hasSplitLine && query.grep !== undefined)
+      onGap({ reason: "split", host, taskId, message: "a line of more than 1 MiB was searched in pieces" });
+    this.#hasSplitLine = true;
+    const offsets = [0, 1, 2, 3].map((count) => (this.#isBackward ? count : block.length - 1 - count));
+    const at = offsets.find((offset) => block[offset]! >> 6 !== 0b10);
+    return this.#isBackward ? block.subarray(at) : block.subarray(0, at);
+  }
 }
 
-/** Removes the incomplete line at the far end of a block, unless it is the only one. */
+/** Removes the incomplete line at the far end of a block. */
 function wholeLines(block: Buffer, isBackward: boolean): Buffer {
-  const whole = isBackward ? block.subarray(block.indexOf(newline) + 1) : block.subarray(0, block.lastIndexOf(newline) + 1);
-  return whole.length > 0 ? whole : block;
+  return isBackward
+    ? block.subarray(block.indexOf(newline) + 1 || block.length)
+    : block.subarray(0, block.lastIndexOf(newline) + 1);
 }
 
 /** Returns one batch from the near end of a block. */

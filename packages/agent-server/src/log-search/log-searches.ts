@@ -1,5 +1,5 @@
 import type { LogSearchResult, TaskSandbox } from "@mesolite/agent";
-import { logStreams } from "@mesolite/base";
+import { logStreams, maxLogLineBytes } from "@mesolite/base";
 import { type AttachedFiles, HttpError, type HttpRequest, type taken } from "@mesolite/net";
 import { forEachInSlices } from "@mesolite/runtime";
 import { parseLogQuery, sendLogLines } from "@mesolite/service";
@@ -35,7 +35,7 @@ export class LogSearches {
       const finder = lineFinder(query.grep, query.ignoreCase);
       return await sendLogLines(request.response, query, {}, (context) => {
         if ((query.since ?? 0) < keptSinceMs) context.onGap({ reason: "expired", host, untilMs: keptSinceMs });
-        const buffer = Buffer.allocUnsafeSlow(found.size > 0 ? finder.maxBytes : 0);
+        const buffer = Buffer.allocUnsafeSlow(found.size > 0 ? maxLogLineBytes : 0);
         const search: Search = { ...context, files: this.#files, host, query, finder, buffer };
         const streams = query.stream ? [query.stream] : logStreams;
         return [...found.values()].flatMap((sandbox) => streams.map((stream) => new LogCursor(search, sandbox, stream)));

@@ -46,5 +46,6 @@ export function logOutput({ to, isTerminal, isRed }: Options): LogOutput {
 }
 
 function labelled(text: string, label: string | undefined): string {
-  return label === undefined ? text : text.replace(/^(?=[^])/gm, `${label} | `);
+  // With the flag m, ^ would also match after U+2028.
+  return label === undefined ? text : text.replace(/(?<=^|\n|\r(?!\n))(?=[^])/g, `${label} | `);
 }

@@ -1,3 +1,4 @@
+import { logPattern } from "@mesolite/api/log-pattern";
 import { parseTimeMs } from "@mesolite/base";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
@@ -42,7 +43,7 @@ A time is a duration before now (30s, 10m, 2d), a date, or a date and a time. Wi
 
 function patternOf(text: string): string {
   try {
-    void new RegExp(text);
+    logPattern(text);
     return text;
   } catch {
     throw new InvalidArgumentError("Expected a regular expression. To find a special character itself, put \\ before it.");

@@ -1,5 +1,8 @@
+import { type LogPattern, logPattern, SlowPatternError } from "@mesolite/api/log-pattern";
+import { maxLogLineBytes } from "@mesolite/base";
+import { unlessSlow } from "@mesolite/runtime/unless-slow";
+import { CommandError } from "../report.ts";
 import { pageBytes, startOfLines } from "./log-file.ts";
-import { maxLineChars } from "./log-output.ts";
 import { currentSize, type LogChoice, noteDeleted, type Reading } from "./task-logs.ts";
 
 interface Line {
@@ -9,6 +12,9 @@ interface Line {
   /** The offset after the line. */
   readonly end: number;
 }
+
+/** The time that a pattern may take for one page. */
+const pageTimeoutMs = 5_000;
 
 /** An unknown time has the width of a known one, so that the lines stay aligned. */
 export function timeText(timeMs: number | undefined): string {
@@ -21,7 +27,7 @@ export class TimedLog {
   readonly printed = { any: false, untimed: false };
   readonly #reading: Reading;
   readonly #options: LogChoice;
-  readonly #pattern: RegExp;
+  readonly #pattern: LogPattern | undefined;
   readonly #label: () => string | undefined;
   readonly #onError: (error: unknown) => void;
   /** The size at the last measurement. Nothing beyond it is requested. */
@@ -39,7 +45,7 @@ export class TimedLog {
   constructor(reading: Reading, options: LogChoice, label: () => string | undefined, onError: (error: unknown) => void) {
     this.#reading = reading;
     this.#options = options;
-    this.#pattern = new RegExp(options.grep ?? "", options.ignoreCase ? "i" : "");
+    this.#pattern = options.grep ? logPattern(options.grep, options.ignoreCase) : undefined;
     this.#label = label;
     this.#onError = onError;
     this.#size = reading.next;
@@ -135,20 +141,27 @@ export class TimedLog {
       return partial ? { ...partial, text: partial.text + part, end } : { text: part, timeMs: times?.[index] ?? undefined, end };
     });
     const last = lines.at(-1);
-    if (last && last.text.length <= maxLineChars) lines.pop();
-    this.#partial = last && last.text !== "" && last.text.length <= maxLineChars ? last : undefined;
-    this.#lines = lines.filter((line) => this.#isSelected(line)).toReversed();
+    if (last && last.text.length <= maxLogLineBytes) lines.pop();
+    this.#partial = last && last.text !== "" && last.text.length <= maxLogLineBytes ? last : undefined;
+    this.#lines = this.#selected(lines).toReversed();
   }
 
   #queuePartial(): void {
     if (!this.#partial || !this.#isComplete || this.#reading.next < this.#size) return;
-    if (this.#isSelected(this.#partial)) this.#lines.unshift(this.#partial);
+    this.#lines.unshift(...this.#selected([this.#partial]));
     this.#partial = undefined;
   }
 
-  #isSelected({ timeMs, text }: Line): boolean {
-    const { since = 0, until = Infinity } = this.#options;
-    return (timeMs === undefined || (timeMs >= since && timeMs < until)) && this.#pattern.test(text);
+  /** @throws CommandError */
+  #selected(lines: readonly Line[]): readonly Line[] {
+    const [{ since = 0, until = Infinity }, pattern] = [this.#options, this.#pattern];
+    const inPeriod = lines.filter(({ timeMs }) => timeMs === undefined || (timeMs >= since && timeMs < until));
+    if (!pattern) return inPeriod;
+    const found = unlessSlow(pageTimeoutMs, () =>
+      inPeriod.filter(({ text }) => pattern.nextCandidate(text, 0) >= 0 && pattern.matches(text)),
+    );
+    if (!found) throw new CommandError(new SlowPatternError().message);
+    return found;
   }
 
   async #request(work: () => Promise<void>): Promise<void> {

@@ -5,6 +5,7 @@
  * log. A line therefore becomes due only after all logs have been polled once more. This does not depend on any clock.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { report } from "../report.ts";
 import { LogProblem } from "./log-file.ts";
 import { labelIn, type LogChoice, noteUnreadable, type OpenedTask, type Reading } from "./task-logs.ts";
 import { TimedLog } from "./timed-log.ts";
@@ -70,7 +71,7 @@ export class Timeline {
     return new Promise((resolve) => {
       this.#followed.add({ logs: this.#logsOf(one), hasEnded, resolve });
       this.#logs.delete(one);
-      if (this.#followed.size === 1) void this.#poll();
+      if (this.#followed.size === 1) void report(() => this.#poll());
     });
   }
 

@@ -1,5 +1,6 @@
 /** GET /v2/logs, which merges the searches of all agents. */
 import type { LogGap } from "@mesolite/api";
+import { SlowPatternError } from "@mesolite/api/log-pattern";
 import { errorMessage } from "@mesolite/base/error-message";
 import { appIdOfTask, forbidden, forbiddenSandboxes, logScopeOf, viewOf } from "@mesolite/marathon";
 import type { Handler } from "@mesolite/net";
@@ -45,6 +46,7 @@ export function logRoute(parts: UsageRouteParts): Handler {
             for (const gap of value?.gaps ?? []) if (isVisible(gap) && matters(gap)) onGap(gap);
             return value && (value.lines ?? []).filter(isVisible);
           } catch (error) {
+            if ((error as { code?: string }).code === "patternTooSlow") throw new SlowPatternError();
             const isOlder = (error as { status?: number }).status === 404;
             return void onGap({ reason: "unavailable", host, message: isOlder ? "its agent is too old" : errorMessage(error) });
           }

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 // oxlint-disable-next-line no-restricted-imports -- The source is a generator, and `finally` closes its file.
 import { pipeline } from "node:stream/promises";
+import { maxLogLineBytes } from "@mesolite/base";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
 import { type HttpResponse, taken } from "../http/http-response.ts";
 import { attachment } from "../http/attachment.ts";
@@ -143,9 +144,14 @@ export async function firstLineSince(file: ContinuousFile, times: LineTimes, sin
   const offset = Math.min(file.size, await times.offsetSince(sinceMs));
   if (offset === 0 || offset === file.size) return offset;
   // A write can start in the middle of a line. That line has the time of its first byte, so it is skipped.
-  const chunk = await file.read(offset - 1, maxReadBytes);
-  const lineEnd = chunk.offset < offset ? chunk.bytes.indexOf("\n") : -1;
-  return lineEnd < 0 ? offset : offset + lineEnd;
+  for (let at = offset - 1; at < offset + maxLogLineBytes;) {
+    const chunk = await file.read(at, maxReadBytes);
+    if (chunk.offset !== at || chunk.bytes.length === 0) break;
+    const lineEnd = chunk.bytes.indexOf("\n");
+    if (lineEnd >= 0) return at + lineEnd + 1;
+    at += chunk.bytes.length;
+  }
+  return offset;
 }
 
 /** Streams everything from `offset` on. The connection is cut if rotation deletes bytes before they are sent. */

@@ -3,6 +3,7 @@ import { once, setMaxListeners } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { LogGap, LogLine, LogQuery, LogRecord } from "@mesolite/api";
+import { logPattern, SlowPatternError } from "@mesolite/api/log-pattern";
 import { errorMessage } from "@mesolite/base/error-message";
 import { AgentClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
@@ -29,7 +30,7 @@ export function parseLogQuery(query: URLSearchParams, nowMs: number): LogQuery &
   if ((grep?.length ?? 0) > maxPatternLength || grep?.includes("\n"))
     throw new HttpError(400, `The pattern must be one line of at most ${maxPatternLength} characters`);
   try {
-    void new RegExp(grep ?? "");
+    logPattern(grep);
   } catch (error) {
     throw new HttpError(400, `${errorMessage(error)}. To find a special character itself, put \\ before it`);
   }
@@ -48,7 +49,7 @@ export function parseLogQuery(query: URLSearchParams, nowMs: number): LogQuery &
 export interface LineSource {
   /** No further line comes before this time in that order, so the source is not read until the merge gets there. */
   readonly fromMs?: number | undefined;
-  /** Returns undefined at the end. Never rejects. */
+  /** Returns undefined at the end. @throws SlowPatternError, and nothing else */
   next(): Promise<readonly LogLine[] | undefined>;
 }
 
@@ -91,6 +92,9 @@ export async function sendLogLines(
       await (response.writableNeedDrain ? once(response, "drain", { signal }).catch(() => {}) : nextTurn());
     }
     flush({ isLast: true });
+  } catch (error) {
+    if (!(error instanceof SlowPatternError)) throw error;
+    flush({ error: { code: "patternTooSlow", message: error.message } });
   } finally {
     clearInterval(heartbeat);
     clearTimeout(deadline);

@@ -25,9 +25,9 @@ export const noText: LogText = { blocks: [], rest: "", style: plain };
  * The maximum line length. Longer lines are truncated, because a file without line breaks would otherwise become one line of
  * several megabytes.
  */
-const maxLineChars = 20_000;
+export const maxLineChars = 20_000;
 
-export function appendText(log: LogText, text: string): LogText {
+export function appendText(log: LogText, text: string, maxChars = maxLineChars): LogText {
   const lines = (log.rest + text).split("\n");
   const rest = lines.pop() ?? "";
   if (rest.length > maxLineChars) lines.push(rest);
@@ -38,7 +38,7 @@ export function appendText(log: LogText, text: string): LogText {
     const isFull = last === undefined || last.lines.length >= blockLines;
     const capacity = isFull ? blockLines : blockLines - last.lines.length;
     const added = lines.slice(i, i + capacity).map((line) => {
-      const { pieces, after } = terminalPieces(line.slice(0, maxLineChars), style);
+      const { pieces, after } = terminalPieces(line.slice(0, maxChars), style);
       style = after;
       return pieces;
     });

@@ -1,4 +1,5 @@
 import type { LogGap, LogLine, LogQuery } from "@mesolite/api";
+import { logPattern } from "@mesolite/api/log-pattern";
 import { machineName } from "@mesolite/client";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
@@ -7,7 +8,7 @@ import { Chips } from "../../shared/chips.tsx";
 import { span } from "../../shared/format.ts";
 import { locale } from "../../shared/language.ts";
 import { LogLines } from "../../shared/log-lines.tsx";
-import { appendText, type LogText, noText } from "../../shared/log-text.ts";
+import { appendText, type LogText, maxLineChars, noText } from "../../shared/log-text.ts";
 import { Problem } from "../../shared/problem.tsx";
 import { SearchBox } from "../../shared/search-box.tsx";
 import { marathon } from "../client.ts";
@@ -16,6 +17,8 @@ import { projectMessages as texts } from "./messages.ts";
 
 const periods = [1, 24, 7 * 24].map((hours) => ({ value: String(hours), text: span(hours * 3_600_000) }));
 const [firstLines, maxLines] = [500, 8_000];
+/** Long lines share this many characters, because a browser needs seconds to lay out more. */
+const maxLongChars = 2_000_000;
 const timeFormat = new Intl.DateTimeFormat(locale, {
   month: "short",
   day: "numeric",
@@ -109,16 +112,24 @@ async function search(query: LogQuery, signal: AbortSignal): Promise<{ log: LogT
   }
   const isCut = lines.length === query.last;
   const fromMs = isCut ? (lines.at(-1)?.atMs ?? 0) : 0;
+  const maxChars = Math.max(maxLineChars, maxLongChars / lines.filter(({ text }) => text.length > maxLineChars).length);
   const lineOf = ({ atMs, isEstimated, taskId, host, text }: LogLine): string => {
     const service = taskId.replace(/\.(?:instance|marathon)-.*/, "").slice(query.app.length);
     const source = [service, instanceName(taskId), machineName(host)].filter(Boolean).join(" ");
-    return `\x1b[0;2m${isEstimated ? "≤ " : ""}${timeFormat.format(atMs)} ${source}\x1b[0m ${text}\n`;
+    return `\x1b[0;2m${isEstimated ? "≤ " : ""}${timeFormat.format(atMs)} ${source}\x1b[0m ${excerpt(text, query, maxChars)}\n`;
   };
   return {
-    log: appendText(noText, lines.toReversed().map(lineOf).join("")),
+    log: appendText(noText, lines.toReversed().map(lineOf).join(""), Infinity),
     gaps: [...new Set(gaps.filter(({ untilMs = Infinity }) => untilMs > fromMs).map(gapText))],
     isCut,
   };
+}
+
+/** Shortens a line around its first match. */
+function excerpt(text: string, { grep, ignoreCase }: LogQuery, maxChars: number): string {
+  if (text.length <= maxChars) return text;
+  const start = Math.max(0, text.search(logPattern(grep, ignoreCase).expression) - maxChars / 2);
+  return `${start > 0 ? "…" : ""}${text.slice(start, start + maxChars)}${start + maxChars < text.length ? "…" : ""}`;
 }
 
 function gapText({ reason, host, taskId = "", untilMs = 0, message = "" }: LogGap): string {
