@@ -20,14 +20,19 @@ export class CredentialsError extends CommandError {}
 /** Nothing accepts connections at the address of a server. */
 export class UnreachableError extends CommandError {}
 
-/** Runs a command. If it throws an error that has an exit status, prints the message and exits with that status. */
+/**
+ * Runs a command. If it throws an error that has an exit status, or a system call fails, prints the message and exits. Any other
+ * error is a bug, and keeps its stack trace.
+ */
 export async function report(run: () => Promise<void>): Promise<void> {
   try {
     await run();
   } catch (error) {
-    if (!(error instanceof Error && "exitStatus" in error && typeof error.exitStatus === "number")) throw error;
+    if (!(error instanceof Error)) throw error;
+    const { exitStatus = "syscall" in error ? 1 : undefined } = error as Partial<CommandError>;
+    if (exitStatus === undefined) throw error;
     writeErr(`${inPlainWords(error.message)}\n`);
-    process.exit(error.exitStatus);
+    process.exit(exitStatus);
   }
 }
 
@@ -35,5 +40,6 @@ export async function report(run: () => Promise<void>): Promise<void> {
 export function inPlainWords(message: string): string {
   return message
     .replace(/(Cannot read (.+): )E[A-Z]+: (.+), \w+(?: '\2')?$/gim, "$1$3")
+    .replace(/^E[A-Z]+: ([^,]+), \w+ '(.*)'$/s, "$2: $1")
     .replace(/Principal ('[^']+') is not authorized for (view|create|update|delete)_apps of/g, "$1 is not authorized to $2");
 }

@@ -82,6 +82,8 @@ interface Server {
 }
 
 const maxRedirects = 5;
+/** The servers accept no longer request head. They close the connection, which would look like an outage. */
+const maxTargetLength = 16_384;
 /**
  * The maximum size of a response body. The value is larger than the state of the largest clusters. The limit protects the client
  * if another program listens at the address and sends an endless response.
@@ -144,12 +146,17 @@ export class Connection {
     const target = withQuery(path, options.query);
     this.#updateServers();
     const preferred = this.#preferred;
+    const invalid = (message: string): ClientError =>
+      new ClientError("invalidParameter", message, {
+        service: this.#service,
+        server: preferred.url,
+        url: preferred.url + target,
+      });
     // Reject paths that would address the wrong resource. For example, `/v2/apps/../groups` resolves to `/v2/groups`, and a
     // DELETE with an empty group ID would delete the root group.
-    if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) {
-      const context = { service: this.#service, server: preferred.url, url: preferred.url + target };
-      throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
-    }
+    if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) throw invalid(`${path}: an ID must not be empty or ".", or contain ".."`);
+    if (target.length > maxTargetLength)
+      throw invalid(`A name or parameter is too long: ${target.slice(0, 60)}… has more than ${maxTargetLength} characters`);
     const { locator } = this.#options;
     const send = (url: string, signal = options.signal): Promise<OpenResponse> =>
       this.#followRedirects(parseServer(url), method, target, { ...options, signal });

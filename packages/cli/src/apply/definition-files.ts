@@ -1,12 +1,12 @@
 /** Lists and reads the files that may contain definitions. */
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorMessage } from "@mesolite/base/error-message";
 import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 
 export function isDirectoryPath(path: string): boolean {
-  return path !== "-" && statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  return path !== "-" && existsSync(path) && statSync(path).isDirectory();
 }
 
 /** Returns the subdirectories and the JSON and YAML files, sorted by name. Hidden entries are skipped. */
