@@ -9,8 +9,9 @@ import { releases } from "./scenarios/releases.ts";
 import { repairs } from "./scenarios/repairs.ts";
 import { setup } from "./scenarios/setup.ts";
 import { teams } from "./scenarios/teams.ts";
+import { webUi } from "./scenarios/web-ui.ts";
 
-useMachines(["a", "b", "c"], ["busybox", "chromium", "mpi", "patroni", "pip"]);
+useMachines(["a", "b", "c"], ["busybox", "chromium", "micromamba", "mpi", "patroni", "pip", "restic"]);
 
 describe("setup", setup);
 describe("repairs", repairs);
@@ -19,4 +20,5 @@ describe("teams", teams);
 describe("releases", releases);
 describe("projects", projects);
 describe("database failover", databaseFailover);
+describe("web UI", webUi);
 describe("distant laptop", distantLaptop);

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
-import { type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import fc from "fast-check";
+import { type BrowserContextOptions, chromium, type Locator, type Page } from "playwright-core";
 import { chromiumProgram } from "../support/chromium.ts";
 import type { TestMachine } from "../support/machines/cluster-machines.ts";
 
@@ -44,6 +45,34 @@ export async function fillLogin(page: Page, user: string, password: string): Pro
   await page.getByRole("button", { name: "Log in", exact: true }).click();
 }
 
+/** Empties a field, and passes through another text on the way to `text`. */
+export async function retype(field: Locator, text: string): Promise<void> {
+  for (const typed of ["", "1"]) await field.fill(typed);
+  await field.fill(text);
+}
+
+/** Returns a list that collects the page's writes from now on. */
+export function writesOf(page: Page): readonly string[] {
+  const writes: string[] = [];
+  page.on("request", (request) => request.method() !== "GET" && writes.push(`${request.method()} ${request.url()}`));
+  return writes;
+}
+
+/**
+ * Checks that the open dialog, which edits one value, sends nothing if that value ends up as it was. A request would undo what
+ * someone else has set since the dialog was opened.
+ */
+export async function expectNoWriteIfUnchanged(page: Page, label: string): Promise<void> {
+  const [dialog, writes] = [page.getByRole("dialog"), writesOf(page)];
+  const field = dialog.getByLabel(label, { exact: true });
+  const value = await field.inputValue();
+  const detours = fc.sample(fc.stringMatching(/^\d{0,3}$/), { seed: Number(process.env["MESOLITE_SEED"] ?? 1), numRuns: 3 });
+  for (const typed of [...detours, value]) await field.fill(typed);
+  await dialog.locator("[type=submit]").click();
+  await dialog.waitFor({ state: "hidden" });
+  if (writes.length > 0) throw new Error(`An unchanged "${label}" has sent ${writes.join(", ")}`);
+}
+
 /** Goes from any page to a terminal in an instance of the app, and runs a command there. */
 export async function useTerminal(page: Page, appId: string): Promise<void> {
   await page.getByRole("link", { name: "Applications" }).first().click();
@@ -63,8 +92,8 @@ const isLogRead = (url: string): boolean => /\/files\/read\?path=[^&]*%2Fstd(out
 
 async function openPage(executablePath: string, options: BrowserContextOptions | undefined): Promise<OpenPage> {
   const browser = await chromium.launch({ executablePath, args });
-  const page = await browser.newPage(options);
-  page.setDefaultTimeout(timeoutMs);
+  const page = await (await browser.newContext(options)).newPage();
+  page.context().setDefaultTimeout(timeoutMs);
   const errors: string[] = [];
   page.on("console", (message) => {
     // The browser repeats each error response here.
