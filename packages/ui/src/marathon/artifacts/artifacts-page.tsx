@@ -1,4 +1,4 @@
-import { type ArtifactList, artifactRoute, type StoredArtifact } from "@mesolite/api";
+import { type ArtifactList, type StoredArtifact } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
@@ -10,7 +10,7 @@ import { Problem } from "../../shared/problem.tsx";
 import { SearchBox } from "../../shared/search-box.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
-import { artifactsBelow } from "./artifacts.ts";
+import { artifactsBelow, downloadUrlOf } from "./artifacts.ts";
 import { messages } from "./messages.ts";
 
 const UploadDialog = lazy(async () => ({ default: (await import("./dialogs.tsx")).UploadDialog }));
@@ -80,7 +80,7 @@ function columns(replicas: number, remove: (path: string) => void): CellColumn<S
       title: messages.path,
       value: ({ path }) => path,
       cell: ({ path, sha256 }) => (
-        <a href={`..${artifactRoute(path)}`} title={messages.downloadHint(sha256)}>
+        <a href={downloadUrlOf(path)} title={messages.downloadHint(sha256)}>
           <b>{path}</b>
         </a>
       ),

@@ -1,5 +1,6 @@
 import { type ArtifactList, artifactRoute } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
+import { withSession } from "../../shared/session.ts";
 import { marathon } from "../client.ts";
 import { uploadFile } from "../upload-file.ts";
 
@@ -21,6 +22,8 @@ export const artifactsBelow = (path?: string) =>
     },
     refetchInterval: pollMs,
   });
+
+export const downloadUrlOf = (path: string): string => withSession(`..${artifactRoute(path)}`);
 
 export const uploadArtifact = (path: string, file: File): Promise<unknown> => uploadFile(artifactRoute(path), file);
 

@@ -1,11 +1,11 @@
-import { artifactRoute, outputRetentionDays, outputsDirectory, parseOutputsPath, type StoredArtifact } from "@mesolite/api";
+import { outputRetentionDays, outputsDirectory, parseOutputsPath, type StoredArtifact } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { DataTable } from "../../shared/data-table.tsx";
 import { bytes, span } from "../../shared/format.ts";
 import { Problem } from "../../shared/problem.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
-import { artifactsBelow } from "../artifacts/artifacts.ts";
+import { artifactsBelow, downloadUrlOf } from "../artifacts/artifacts.ts";
 import type { Job } from "./jobs.ts";
 import { messages } from "./messages.ts";
 
@@ -67,7 +67,7 @@ function columns(nowMs: number): CellColumn<Row>[] {
       actions: true,
       value: () => "",
       cell: ({ path }) => (
-        <a href={`..${artifactRoute(path)}`} download>
+        <a href={downloadUrlOf(path)} download>
           {messages.downloadOutput}
         </a>
       ),
