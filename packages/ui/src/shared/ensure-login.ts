@@ -1,12 +1,12 @@
 import type { Whoami } from "@mesolite/api";
-import { hasSession, sessionKey, setCaller } from "./session.ts";
+import { bindTabToSession, hasSession, session, setCaller } from "./session.ts";
 
 /** Shows the login form if necessary. From then on, every `fetch` has the session. */
 export async function ensureLogin(container: HTMLElement): Promise<void> {
   const plainFetch = globalThis.fetch.bind(globalThis);
   const send: typeof fetch = (url, options) => {
     const headers = new Headers(options?.headers);
-    headers.set("X-Mesolite-Session", localStorage.getItem(sessionKey) ?? "none");
+    headers.set("X-Mesolite-Session", session ?? "none");
     return plainFetch(url, { ...options, headers });
   };
   const isAccepted = async (): Promise<boolean> => {
@@ -14,10 +14,13 @@ export async function ensureLogin(container: HTMLElement): Promise<void> {
     if (response?.ok) setCaller((await response.json()) as Whoami);
     return response?.status !== 401 && (response?.ok === true || hasSession());
   };
-  if (location.hash.startsWith("#/sso?") || !(await isAccepted())) {
+  const isBackFromProvider = location.hash.startsWith("#/sso?");
+  if (isBackFromProvider || !(await isAccepted())) {
+    if (!isBackFromProvider) sessionStorage.clear(); // The drafts end with the session.
     (await import("./login-page.tsx")).showLogin(container);
     return new Promise(() => {}); // A login reloads the page.
   }
+  bindTabToSession();
   globalThis.fetch = async (url, options) => {
     let response = await send(url, options);
     // A single daemon may not have learned of a new session yet. It has done nothing, so the request can be repeated.
