@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { startCluster } from "./cluster.ts";
 import { checkAppearance } from "./appearance.ts";
-import { openBrowser } from "./pages.ts";
+import { expectNoWriteIfUnchanged, openBrowser } from "./pages.ts";
 
 test("creates, runs, edits and deletes a job, changes the queue, and runs a command", async (context) => {
   need(context, "chromium");
@@ -58,7 +58,10 @@ test("creates, runs, edits and deletes a job, changes the queue, and runs a comm
   for (const path of ["/v1/jobs", "/v1/jobs/huge/runs"]) await page.request.post(cluster.marathonUrl + path, { data: huge });
   const queue = page.getByRole("table", { name: "Queue" });
   const dialog = page.getByRole("dialog");
-  await queue.getByRole("row").filter({ hasText: "huge" }).getByRole("button", { name: "Priority" }).click();
+  const priority = queue.getByRole("row").filter({ hasText: "huge" }).getByRole("button", { name: "Priority" });
+  await priority.click();
+  await expectNoWriteIfUnchanged(page, "Priority");
+  await priority.click();
   await dialog.getByLabel("Priority", { exact: true }).fill("77");
   await dialog.getByRole("button", { name: "Set priority" }).click();
   await queue.getByText("77").waitFor();

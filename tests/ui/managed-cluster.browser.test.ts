@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { checkAppearance } from "./appearance.ts";
 import { startCluster } from "./cluster.ts";
-import { openBrowser } from "./pages.ts";
+import { expectNoWriteIfUnchanged, openBrowser } from "./pages.ts";
 
 const nowMs = Date.now();
 const dayMs = 86_400_000;
@@ -93,6 +93,7 @@ const settings: readonly Setting[] = [
     overrides: [{ machine: "elm", value: "1days" }],
   },
   { ...common, key: "marathon.max_running_deployments", help: "Concurrent deployments", restarts: "marathon", default: "100" },
+  { ...common, key: "login.issuer_ca", help: "The provider's CA", value: "first\nsecond" },
 ];
 const failedChange: SettingsChange = {
   id: 1,
@@ -196,6 +197,8 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   const [download] = await Promise.all([page.waitForEvent("download"), secretLink.click()]);
   expect([download.suggestedFilename(), await text(await download.createReadStream())]).toEqual(["secret", "s"]);
   await press("Done");
+  await page.getByRole("button", { name: "Set the public address of alder" }).click();
+  await expectNoWriteIfUnchanged(page, "Public address");
   for (const [name, before, after] of [
     ["birch", "", " b.example.com"],
     ["alder", "203.0.113.101", ""],
@@ -245,6 +248,14 @@ test("lets an administrator change a setting and remove an override, and explain
   await reset.click();
   await dialog.getByRole("button", { name: "Reset" }).click();
   await dialog.waitFor({ state: "detached" });
+  const changeCa = page.getByRole("button", { name: "Change login.issuer_ca" });
+  await changeCa.click();
+  await expectNoWriteIfUnchanged(page, "Value");
+  await changeCa.click();
+  await dialog.getByLabel("Value").press("Control+End");
+  await page.keyboard.type("!");
+  await dialog.getByRole("button", { name: "Apply" }).click();
+  await dialog.waitFor({ state: "detached" });
   await page.getByRole("searchbox", { name: "Search all settings" }).fill("concurrent");
   await page.getByRole("button", { name: "Change marathon.max_running_deployments" }).click();
   await dialog.getByLabel("Value").fill("200");
@@ -253,6 +264,7 @@ test("lets an administrator change a setting and remove an override, and explain
   await dialog.waitFor({ state: "detached" });
   expect(api.writes).toEqual([
     'POST /settings/changes {"edits":[{"key":"agent.gc_delay","machine":"elm"}]}',
+    String.raw`POST /settings/changes {"edits":[{"key":"login.issuer_ca","value":"first\nsecond!"}]}`,
     'POST /settings/changes {"edits":[{"key":"marathon.max_running_deployments","value":"200"}]}',
   ]);
   expect([...problems, ...errors]).toEqual([]);

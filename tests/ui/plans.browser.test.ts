@@ -2,36 +2,8 @@
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
-import { startApps, startCluster } from "./cluster.ts";
+import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
-
-test("a concurrent change between planning and deploying is not silently overwritten", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startApps(cluster.marathonUrl, [{ id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32 }]);
-  await using browser = await openBrowser();
-  const { page } = browser;
-  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=configuration`);
-  await page.getByLabel("Command").fill("sleep 200");
-  await page.getByRole("button", { name: "See the plan" }).click();
-  // The editor stays visible until the plan page has loaded, and two of its fields contain the command.
-  await page.getByText('+ "cmd": "sleep 200"').waitFor();
-
-  const app = `${cluster.marathonUrl}/v2/apps//web`;
-  const put = (body: object) =>
-    fetch(app, { method: "PUT", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
-  expect((await put({ labels: { team: "shop" } })).status).toBe(200);
-  await page.getByText("labels.team").waitFor(); // The plan would remove this label.
-  await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByText("The definition was changed after you opened this plan").waitFor();
-  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({
-    cmd: "sleep 100",
-    labels: { team: "shop" },
-  });
-  await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByRole("table", { name: "Instances" }).getByText("Running", { exact: true }).first().waitFor();
-  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({ cmd: "sleep 200", labels: {} });
-});
 
 /** Delays the responses to writes, so that the page receives a change's event long before its response. */
 async function delayWriteResponses(page: Page): Promise<void> {

@@ -10,7 +10,7 @@ import { checkAppearance } from "./appearance.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-const data: TeamStatus = {
+const data = {
   name: "data",
   guarantee: { cpus: 8 },
   limit: { cpus: 32, mem: 65_536 },
@@ -22,7 +22,7 @@ const data: TeamStatus = {
   policy: { container_root: true, hosts: ["data.example.com"] },
   members: ["etl", "spark"],
   warnings: [],
-};
+} satisfies TeamStatus;
 const shop = {
   ...data,
   name: "shop",
@@ -65,6 +65,7 @@ test("shows usage against quota, and lets only an administrator change teams", a
   problems.push(...(await checkAppearance(page, "teams-edit", dialog)));
   await dialog.getByLabel("Host names", { exact: true }).fill("");
   await dialog.getByLabel("Host paths", { exact: true }).fill("/a\n/b");
+  data.limit = { ...data.limit, gpus: 2 }; // Another administrator
   await confirm("Save");
   await page.getByRole("button", { name: "Add a team" }).click();
   await dialog.getByLabel("Name", { exact: true }).fill("lab");
@@ -73,7 +74,7 @@ test("shows usage against quota, and lets only an administrator change teams", a
   await page.getByRole("button", { name: "Remove shop" }).click();
   await confirm("Remove");
   expect(writes).toEqual([
-    'POST /v2/cluster/teams/data {"limit":{"mem":65536},"policy":{"hosts":null,"host_paths":["/a","/b"]}}',
+    'POST /v2/cluster/teams/data {"limit":{"mem":65536,"gpus":2},"policy":{"hosts":null,"host_paths":["/a","/b"]}}',
     'POST /v2/cluster/teams {"name":"lab","preemptible":true}',
     "DELETE /v2/cluster/teams/shop",
   ]);

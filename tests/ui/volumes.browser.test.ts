@@ -8,7 +8,7 @@ import { need } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { type Cluster, startApps, startCluster } from "./cluster.ts";
 import { checkAppearance } from "./appearance.ts";
-import { openBrowser } from "./pages.ts";
+import { expectNoWriteIfUnchanged, openBrowser } from "./pages.ts";
 import { type Volume, residentApp, volumeIn, volumesOf } from "./resident-app.ts";
 
 const rowOf = (page: Page, text: string): Locator =>
@@ -97,6 +97,9 @@ test("a volume is enlarged, backed up, restored, moved, exported and imported", 
   await expect.poll(() => json(`${cluster.marathonUrl}/v2/deployments`)).toEqual([]);
   await run("Resize", () => dialog.getByLabel("Size in MiB").fill("30"));
   await rowOf(page, "30 MiB").waitFor();
+  await page.getByRole("button", { name: /^Actions for/ }).click();
+  await page.getByRole("menuitem", { name: "Resize" }).click();
+  await expectNoWriteIfUnchanged(page, "Size in MiB");
   await run("Back up");
   await run("Verify backup");
   await rowOf(page, "verified").waitFor();

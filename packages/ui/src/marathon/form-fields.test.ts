@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Draft, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
+import { type Draft, appForm, errorsByField, fieldsOf, newAppForm } from "./form-fields.ts";
 
 const fields = new Map(fieldsOf(appForm.partsOf({})).map((field) => [field.key, field]));
 const write = (app: Draft, key: string, typed: string): Draft => fields.get(key)!.write(app, typed);
@@ -15,13 +15,27 @@ test.each<[string, string, Draft, Draft]>([
     "networks",
     "@team",
     { networks: [{ mode: "container/bridge" }], container: { portMappings: [{ containerPort: 80, hostPort: 0 }] } },
-    { networks: [{ mode: "container", name: "@team" }], container: { portMappings: [{ containerPort: 80 }] } },
+    { networks: [{ mode: "container", name: "@team" }], container: { portMappings: [{ containerPort: 80, hostPort: 0 }] } },
   ],
+  [
+    "image",
+    "",
+    { container: { docker: { image: "n", privileged: false }, type: "DOCKER", volumes: [{}] } },
+    { container: { type: "MESOS", volumes: [{}] } },
+  ],
+  [
+    "containerPorts",
+    "",
+    { networks: [{ mode: "container/bridge" }], container: { portMappings: [{}] } },
+    { networks: [{ mode: "container/bridge" }] },
+  ],
+  ["healthPath", "", { healthChecks: [{ protocol: "COMMAND" }] }, { healthChecks: [{ protocol: "COMMAND" }] }],
+  ["env", 'PEM="a\\nb"\nB="x', { env: { PEM: "a\nb" } }, { env: { PEM: "a\nb", B: '"x' } }],
   ["networks", "", { networks: [{ mode: "container", name: "@team" }] }, {}],
   ["env", "A=1\n\nB=x=y", {}, { env: { A: "1", B: "x=y" } }],
   ["env", "A=1\nB=secret:shop/db", {}, { env: { A: "1", B: { secret: "B" } }, secrets: { B: { source: "shop/db" } } }],
   ["env", "A=1", { env: { B: { secret: "B" } }, secrets: { B: { source: "" } } }, { env: { A: "1" } }],
-  ["env", "A=secret:x\nB=1", { env: { A: "secret:x" } }, { env: { A: "secret:x", B: "1" } }],
+  ["env", 'A="secret:x"\nB=1', { env: { A: "secret:x" } }, { env: { A: "secret:x", B: "1" } }],
   [
     "constraints",
     "rack UNLIKE r4\nhostname UNIQUE",
@@ -58,6 +72,14 @@ test.each<[string, string, Draft, Draft]>([
   ],
 ])("%s = %j changes only that field of the JSON", (key, typed, before, after) => {
   expect(write(before, key, typed)).toEqual(after);
+});
+
+test("a new app that joins a network gets no host ports", () => {
+  const field = (key: string) => fieldsOf(newAppForm.partsOf({})).find((one) => one.key === key)!;
+  expect(field("networks").write(field("containerPorts").write({}, "80"), "@team")).toEqual({
+    networks: [{ mode: "container", name: "@team" }],
+    container: { portMappings: [{ containerPort: 80 }] },
+  });
 });
 
 test("reads back what the form wrote, and keeps a secret when another variable is edited", () => {

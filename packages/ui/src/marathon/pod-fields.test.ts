@@ -22,12 +22,15 @@ test.each<[string, string, Draft, Draft]>([
     "/containers/0/endpoints",
     "http",
     containers({ endpoints: [{ name: "http", hostPort: 0, containerPort: 80 }] }, { networks: [{ mode: "container/bridge" }] }),
-    containers({ endpoints: [{ name: "http", hostPort: 0 }] }),
+    containers({ endpoints: [{ name: "http", hostPort: 0 }] }, { networks: [{ mode: "container/bridge" }] }),
   ],
   [
     "/containers/0/volumeMounts",
     "shared=data",
-    containers({}, { volumes: [{ name: "logs", host: "/var/log" }, { name: "share" }] }),
+    containers(
+      { volumeMounts: [{ name: "share", mountPath: "data" }] },
+      { volumes: [{ name: "logs", host: "/var/log" }, { name: "share" }] },
+    ),
     containers(
       { volumeMounts: [{ name: "shared", mountPath: "data" }] },
       { volumes: [{ name: "logs", host: "/var/log" }, { name: "shared" }] },
