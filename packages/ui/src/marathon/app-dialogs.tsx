@@ -73,7 +73,8 @@ function Resume({ app, close }: Props): ReactNode {
 }
 
 function ScaleTo({ app, close, title, first }: Props & { title: string; first: number }): ReactNode {
-  const [typed, setTyped] = useState<number | string>(first);
+  // Until the user types, the field follows the count that others set.
+  const [typed = first, setTyped] = useState<number | string>();
   const isChange = typed !== "" && Number(typed) !== app.instances;
   return (
     <ChangeDialog

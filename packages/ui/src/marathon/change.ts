@@ -3,6 +3,8 @@ import { queryOptions } from "@tanstack/react-query";
 import { fetchVersion, fetchVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
 import { marathon } from "./client.ts";
+import { type EditBase, withLatest } from "./edited-definition.ts";
+import type { Draft } from "./form-fields.ts";
 
 /** A request that modifies state. It can be sent as a dry run first to get a plan. */
 export interface Change {
@@ -13,6 +15,8 @@ export interface Change {
   readonly body?: unknown;
   /** Whether the body is a complete definition, so that omitted fields are reset. Otherwise only the given fields change. */
   readonly isWhole?: boolean;
+  /** If set, only the differences between it and the body are applied, to the definition as it is when the change is sent. */
+  readonly base?: EditBase;
   /** Set if the request must not be forced, because `force` would change its meaning. */
   readonly isUnforced?: boolean;
   /**
@@ -22,10 +26,10 @@ export interface Change {
   readonly rollsBackApp?: string;
 }
 
-/** Scales an app or a pod. For a pod, the complete definition has to be sent. */
+/** Scales an app or a pod. A pod has no partial update. */
 export function scaling(app: Pick<App, "id" | "pod">, instances: number): Change {
-  const body = app.pod ? { ...app.pod.spec, scaling: { kind: "fixed", instances } } : { instances };
-  return { method: "PUT", path: pathOf(app), body };
+  if (app.pod) return editing(app, { scaling: { kind: "fixed", instances } }, {});
+  return { method: "PUT", path: pathOf(app), body: { instances } };
 }
 export const restart = (app: Pick<App, "id" | "pod">): Change => ({ method: "POST", path: `${pathOf(app)}/restart` });
 export const destruction = (app: Pick<App, "id" | "pod">, deletesVolumes = false): Change => ({
@@ -33,12 +37,22 @@ export const destruction = (app: Pick<App, "id" | "pod">, deletesVolumes = false
   path: pathOf(app),
   ...(deletesVolumes && { query: { deleteVolumes: "true" } }),
 });
-/** Replaces the current definition with `body`. */
-export const replacement = (app: Pick<App, "id" | "pod">, body: unknown): Change => ({
+/** Applies the differences between `base` and `body` to an app or a pod. */
+export const editing = (app: Pick<App, "id" | "pod">, body: Draft, base: Draft): Change => ({
   method: "PUT",
   path: pathOf(app),
   body,
   isWhole: !app.pod,
+  base: { kind: app.pod ? "pod" : "app", id: app.id, definition: base },
+});
+/** Applies a suggested change, whose labels and constraints include those that the app had when it was suggested. */
+export const patching = (app: Pick<App, "id">, patch: Draft): Change =>
+  editing(app, patch, Object.fromEntries(Object.entries(app).filter(([name]) => name in patch)));
+export const jobEditing = (id: string, body: Draft, base: Draft): Change => ({
+  method: "PUT",
+  path: `../v0/scheduled-jobs/${id}`,
+  body,
+  base: { kind: "job", id, definition: base },
 });
 /**
  * Rolls back a deployment. The request is never forced, because with `force` Marathon would only cancel the deployment and leave
@@ -90,11 +104,12 @@ export function isSameChange(a: Plan, b: Plan): boolean {
  * @param accept if set, Marathon rejects a change with other objections than these
  */
 export async function send(
-  { method, path, query: own, body, isWhole }: Change,
+  { method, path, query: own, body: edited, isWhole, base }: Change,
   how?: "dryRun" | "force",
   accept?: readonly Consent[],
 ): Promise<unknown> {
   const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
+  const body = base ? await withLatest(base, edited) : edited;
   return (await marathon.write(method, absolutePath(path), { query, body, accept })).body;
 }
 

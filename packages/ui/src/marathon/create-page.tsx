@@ -2,7 +2,7 @@ import { Link, getRouteApi } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { Tabs } from "../shared/tabs.tsx";
 import { DefinitionEditor } from "./definition-editor.tsx";
-import { appForm } from "./form-fields.ts";
+import { newAppForm } from "./form-fields.ts";
 import { emptyPod, podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
 import { projectMessages } from "./projects/messages.ts";
@@ -34,7 +34,7 @@ export function CreatePage(): ReactNode {
           key={tab}
           heading={isPod ? messages.newPod : messages.newApp}
           first={isPod ? emptyPod : emptyApp}
-          form={isPod ? podForm : appForm}
+          form={isPod ? podForm : newAppForm}
           isNew
           changeOf={(body) => ({ method: "POST", path, body })}
           hint={isPod ? messages.createPodHint : messages.createHint}

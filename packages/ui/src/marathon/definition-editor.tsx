@@ -3,7 +3,8 @@ import { type ReactNode, useId, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import type { Change } from "./change.ts";
 import { saveDraft, saveEditorInput, loadEditorInput } from "./draft.ts";
-import { type Draft, type Form, type FormField, type FormPart, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
+import { type Draft, type Form, type FormField, type FormPart, errorsByField, fieldsOf } from "./form-fields.ts";
+import { definitionOf, type FormInput, withText } from "./form-input.ts";
 import { parseDefinition } from "./parse-definition.ts";
 import { useCheck } from "./use-check.ts";
 import { messages } from "./messages.ts";
@@ -14,21 +15,23 @@ interface Props {
   /** The title of the plan. For a new app, it defaults to the id that the user entered. */
   readonly title?: string;
   readonly isNew: boolean;
-  readonly changeOf: (body: Draft) => Change;
+  /** @param base the definition that the user started from */
+  readonly changeOf: (body: Draft, base: Draft) => Change;
   readonly hint: string;
-  /** Defaults to the app form. */
-  readonly form?: Form;
+  readonly form: Form;
 }
 
 /**
  * Edits a definition as a form and as JSON. The JSON is the source of truth, and edits in either view appear in the other
  * immediately.
  */
-export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint, form = appForm }: Props): ReactNode {
-  const [saved] = useState(() => loadEditorInput(changeOf(first)));
+export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint, form }: Props): ReactNode {
+  const [saved] = useState(() => loadEditorInput(changeOf(first, first)));
   const [base, setBase] = useState(() => saved?.base ?? textOf(first));
   const [text, setText] = useState(saved?.text ?? base);
   const [last, setLast] = useState<Draft>(first);
+  // It applies as long as the JSON is the one that it has produced.
+  const [input, setInput] = useState<FormInput & { readonly json: string }>();
   const now = textOf(first);
   if (now !== base && text === base) {
     // Another client changed the definition and there are no local edits, so adopt the new definition.
@@ -39,29 +42,37 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   const parsed = parseDefinition(text);
   const app = parsed.ok ? parsed.value : last;
   const isSame = text === base;
-  const check = useCheck(parsed.ok && !isSame ? changeOf(parsed.value) : undefined);
+  const planned = parsed.ok ? changeOf(parsed.value, JSON.parse(base) as Draft) : undefined;
+  const check = useCheck(isSame ? undefined : planned);
   const parts = form.partsOf(app);
   const errors = errorsByField(fieldsOf(parts), check.details);
   const navigate = useNavigate();
   const type = (typed: string): void => {
     setText(typed);
-    saveEditorInput(changeOf(first), { base, text: typed });
+    saveEditorInput(changeOf(first, first), { base, text: typed });
     const next = parseDefinition(typed);
     if (next.ok) setLast(next.value);
   };
   const change = (next: Draft): void => type(textOf(next));
+  const edit = (field: FormField, typed: string): string => {
+    const next = withText(input?.json === text ? input : { origin: app, texts: [] }, field.path, typed);
+    const definition = definitionOf(form, next);
+    setInput({ ...next, json: textOf(definition) });
+    change(definition);
+    return field.read(definition);
+  };
   const startOver = (): void => {
     setBase(now);
     setText(now);
     setLast(first);
-    saveEditorInput(changeOf(first), { base: now, text: now });
+    saveEditorInput(changeOf(first, first), { base: now, text: now });
   };
   const plan = (): void => {
-    if (!parsed.ok) return;
-    saveDraft({ title: title ?? String(parsed.value["id"]), change: changeOf(parsed.value), isTyped: true });
+    if (!planned) return;
+    saveDraft({ title: title ?? String(app["id"]), change: planned, isTyped: true });
     void navigate({ to: "/plan" });
   };
-  const fieldProps = { app, change, errors: errors.fields, isDisabled: !parsed.ok };
+  const fieldProps = { app, change, edit, errors: errors.fields, isDisabled: !parsed.ok };
   return (
     <form
       onSubmit={(event) => {
@@ -131,6 +142,8 @@ function ValidationMessages({ errors, warnings }: { errors: readonly string[]; w
 interface PartProps {
   readonly app: Draft;
   readonly change: (next: Draft) => void;
+  /** Returns what the field then reads from the definition. */
+  readonly edit: (field: FormField, typed: string) => string;
   readonly errors: ReadonlyMap<string, string>;
   readonly isDisabled: boolean;
 }
@@ -160,7 +173,7 @@ function Part({ part, isNew, ...props }: PartProps & { readonly part: FormPart; 
   );
 }
 
-function Fields({ fields, app, change, errors, isDisabled }: PartProps & { readonly fields: readonly FormField[] }): ReactNode {
+function Fields({ fields, app, edit, errors, isDisabled }: PartProps & { readonly fields: readonly FormField[] }): ReactNode {
   return fields.map((field) => (
     <Field
       key={field.path}
@@ -168,7 +181,7 @@ function Fields({ fields, app, change, errors, isDisabled }: PartProps & { reado
       value={field.read(app)}
       error={errors.get(field.path)}
       isDisabled={isDisabled}
-      change={(typed) => change(field.write(app, typed))}
+      change={(typed) => edit(field, typed)}
     />
   ));
 }
@@ -178,7 +191,7 @@ interface FieldProps {
   readonly value: string;
   readonly error: string | undefined;
   readonly isDisabled: boolean;
-  readonly change: (typed: string) => void;
+  readonly change: (typed: string) => string;
 }
 
 /**
@@ -199,12 +212,11 @@ function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNo
     "aria-describedby": error === undefined ? undefined : `${id}-error`,
     onChange: ({ currentTarget }: { currentTarget: { value: string } }) => {
       const text = currentTarget.value;
-      change(text);
-      setTyped({ text, value: field.read(field.write({}, text)) });
+      setTyped({ text, value: change(text) });
     },
   };
   if (field.kind === "flag") {
-    const flip = (isSet: boolean): void => change(isSet ? "set" : "");
+    const flip = (isSet: boolean): void => void change(isSet ? "set" : "");
     return (
       <div className="field flag">
         <label>

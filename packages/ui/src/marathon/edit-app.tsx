@@ -2,14 +2,15 @@ import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
 import { projects, versionOf } from "./api.ts";
 import type { App } from "./app.ts";
-import { replacement } from "./change.ts";
+import { editing } from "./change.ts";
 import { DefinitionEditor } from "./definition-editor.tsx";
-import { type Draft, appForm, at, set } from "./form-fields.ts";
+import { appForm } from "./form-fields.ts";
 import { podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
 import { Banner } from "../shared/banner.tsx";
 import { Button } from "../shared/button.tsx";
 import { loadEditorInput } from "./draft.ts";
+import { editableVersion } from "./edited-definition.ts";
 import { maskKeys } from "./mask-keys.ts";
 import { projectMessages } from "./projects/messages.ts";
 
@@ -22,11 +23,12 @@ export function EditApp({ app }: { app: App }): ReactNode {
   });
   // The count from when the page was opened, so that an autoscaling decision is not reported as a conflicting change.
   const [instances] = useState(app.instances);
-  const [isRevealed, reveal] = useState(() => loadEditorInput(replacement(app, {})) !== undefined);
+  const [isRevealed, reveal] = useState(() => loadEditorInput(editing(app, {}, {})) !== undefined);
   const listed = useQuery(projects);
   if (!data || listed.isPending) return null;
   const isOwned = listed.data?.some(({ services }) => services.includes(app.id));
-  const [plain, masked] = [data, maskKeys(data) as Draft].map((one) => JSON.stringify(writable(one), undefined, 2));
+  const first = editableVersion(data, instances);
+  const [plain, masked] = [first, maskKeys(first)].map((one) => JSON.stringify(one, undefined, 2));
   if (!isRevealed && (isOwned || masked !== plain))
     return (
       <>
@@ -41,22 +43,12 @@ export function EditApp({ app }: { app: App }): ReactNode {
     );
   return (
     <DefinitionEditor
-      first={withCount(writable(data), app.pod ? "/scaling/instances" : "/instances", instances)}
+      first={first}
       title={app.id}
       isNew={false}
       form={app.pod ? podForm : appForm}
-      changeOf={(body) => replacement(app, body)}
+      changeOf={(body, base) => editing(app, body, base)}
       hint={messages.editHint}
     />
   );
-}
-
-/** A stored version has the count that it was deployed with. Disabling autoscaling must not return to that count. */
-function withCount(definition: Draft, path: string, instances: number): Draft {
-  return definition["autoscale"] && at(definition, path) !== 0 && instances > 0 ? set(definition, path, instances) : definition;
-}
-
-/** Removes the fields that Marathon sets. */
-function writable({ version: _version, versionInfo: _info, ...definition }: Draft): Draft {
-  return definition;
 }

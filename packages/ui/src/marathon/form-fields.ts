@@ -1,3 +1,4 @@
+import { originsOf } from "../shared/merge-edit.ts";
 import { autoscaleMessages } from "./autoscale/messages.ts";
 
 /** The JSON of an app while the user edits it. Any field may be invalid or missing. */
@@ -62,37 +63,110 @@ export function number(key: string, path = `/${key}`): FormField {
     kind: "number",
     path,
     read: (app) => String(at(app, path) ?? ""),
-    // Non-numeric input is stored verbatim, so that schema validation reports it.
-    write: (app, typed) => set(app, path, typed.trim() === "" ? undefined : Number.isNaN(Number(typed)) ? typed : Number(typed)),
+    write: (app, typed) => set(app, path, typed.trim() === "" ? undefined : numberOf(typed)),
   };
 }
 
-/** A field with one `NAME=value` per line. A non-string value is shown as JSON and preserved. */
-export function map(key: string, path = `/${key}`, shown: (value: unknown, app: Draft) => string = shownValue): FormField {
+/** Non-numeric input is stored verbatim, so that schema validation reports it. */
+export function numberOf(typed: string): number | string {
+  return Number.isFinite(Number(typed)) ? Number(typed) : typed;
+}
+
+/**
+ * Converts the texts of a list's items back to items. An item whose text is unchanged stays exactly as it is.
+ * @param parse receives the item that the text replaces, so that it can keep what the text does not show
+ */
+export function editedItems<Item>(
+  before: readonly Item[],
+  typed: readonly string[],
+  show: (item: Item) => string,
+  parse: (text: string, former: Item | undefined) => Item,
+): Item[] {
+  const shown = before.map(show);
+  return originsOf(shown, typed).map((origin, i) => {
+    const [text = "", former] = [typed[i], before[origin]];
+    return former !== undefined && text === shown[origin] ? former : parse(text, former);
+  });
+}
+
+export function setList(app: Draft, path: string, items: readonly unknown[]): Draft {
+  return set(app, path, items.length === 0 ? undefined : items);
+}
+
+export function linesOf(typed: string): string[] {
+  return typed.split("\n").filter((line) => line.trim() !== "");
+}
+
+export function wordsOf(typed: string): string[] {
+  return typed.match(/[^\s,]+/g) ?? [];
+}
+
+/** Shows text that would not survive on one line as a JSON string. @param special what else needs the quotes */
+export function quoted(value: string, special?: RegExp): string {
+  return /[\r\n]/.test(value) || unquoted(value) !== value || special?.test(value) ? JSON.stringify(value) : value;
+}
+
+export function unquoted(shown: string): string {
+  try {
+    return shown.startsWith('"') ? (JSON.parse(shown) as string) : shown;
+  } catch {
+    return shown; // The quote is part of the text.
+  }
+}
+
+type Entry = readonly [name: string, value: unknown];
+
+function entriesAt(app: Draft, path: string): Entry[] {
+  return Object.entries((at(app, path) as Draft | undefined) ?? {});
+}
+
+function setEntries(app: Draft, path: string, entries: readonly Entry[]): Draft {
+  return set(app, path, entries.length === 0 ? undefined : Object.fromEntries(entries));
+}
+
+function lineOf(name: string, shown: string): string {
+  return `${quoted(name, /=|^["\s]|\s$/)}=${shown}`;
+}
+
+function splitLine(line: string): readonly [name: string, shown: string] {
+  const [, name = "", shown = ""] = /^\s*("(?:[^"\\]|\\.)*"(?==)|[^=]*)=?(.*)$/s.exec(line) ?? [];
+  return [unquoted(name.trim()), shown];
+}
+
+function shownValue(value: unknown, special?: RegExp): string {
+  return typeof value === "string" ? quoted(value, special) : JSON.stringify(value);
+}
+
+/** Converts lines of `NAME=value` to entries. A value that is not a string is preserved, also under a new name. */
+function editedEntries(
+  before: readonly Entry[],
+  typed: string,
+  show: (value: unknown) => string,
+  parse: (shown: string, name: string) => unknown,
+): Entry[] {
+  return editedItems<Entry>(
+    before,
+    linesOf(typed),
+    ([name, value]) => lineOf(name, show(value)),
+    (line, former) => {
+      const [name, shown] = splitLine(line);
+      return [name, former && show(former[1]) === shown ? former[1] : parse(shown, name)];
+    },
+  );
+}
+
+/** A field with one `NAME=value` per line. */
+export function map(key: string, path = `/${key}`): FormField {
   return {
     key,
     kind: "lines",
     path,
     read: (app) =>
-      Object.entries((at(app, path) as Draft | undefined) ?? {})
-        .map(([name, value]) => `${name}=${shown(value, app)}`)
+      entriesAt(app, path)
+        .map(([name, value]) => lineOf(name, shownValue(value)))
         .join("\n"),
-    write: (app, typed) => {
-      const before = new Map(
-        Object.values((at(app, path) as Draft | undefined) ?? {}).map((value) => [shown(value, app), value]),
-      );
-      const entries = linesOf(typed).map((line): [string, unknown] => {
-        const cut = line.indexOf("=");
-        const value = cut < 0 ? "" : line.slice(cut + 1);
-        return [(cut < 0 ? line : line.slice(0, cut)).trim(), before.get(value) ?? value];
-      });
-      return set(app, path, entries.length === 0 ? undefined : Object.fromEntries(entries));
-    },
+    write: (app, typed) => setEntries(app, path, editedEntries(entriesAt(app, path), typed, shownValue, unquoted)),
   };
-}
-
-function shownValue(value: unknown): string {
-  return typeof value === "string" ? value : JSON.stringify(value);
 }
 
 const secretPrefix = "secret:";
@@ -103,31 +177,38 @@ const secretPrefix = "secret:";
  * @param secrets the JSON path of those entries
  */
 export function environment(path = "/env", secrets = "/secrets"): FormField {
-  const sourceOf = (app: Draft, value: unknown): unknown => at(app, `${secrets}/${String(at(value, "/secret"))}/source`);
-  const variables = map("env", path, (value, app) => {
-    const source = sourceOf(app, value);
-    return typeof source === "string" ? secretPrefix + source : shownValue(value);
-  });
-  const entriesOf = (app: Draft): [string, unknown][] => Object.entries((at(app, path) as Draft | undefined) ?? {});
+  const show = (app: Draft, value: unknown): string => {
+    const source = at(new Map(entriesAt(app, secrets)).get(at(value, "/secret") as string), "/source");
+    return typeof source === "string" ? secretPrefix + source : shownValue(value, new RegExp(`^${secretPrefix}`));
+  };
   return {
-    ...variables,
+    key: "env",
+    kind: "lines",
+    path,
+    read: (app) =>
+      entriesAt(app, path)
+        .map(([name, value]) => lineOf(name, show(app, value)))
+        .join("\n"),
     write: (app, typed) => {
-      const before = entriesOf(app).map(([, value]) => value);
-      let changed = variables.write(app, typed);
-      for (const [name, value] of entriesOf(changed)) {
-        if (typeof value !== "string" || !value.startsWith(secretPrefix) || before.includes(value)) continue;
-        const source = value.slice(secretPrefix.length).trim();
-        const key = freeKey(at(changed, secrets), name, source);
-        changed = set(changed, `${path}/${name}`, { secret: key });
-        changed = set(changed, `${secrets}/${key}`, { source });
-      }
-      const text = JSON.stringify(changed);
-      for (const value of before) {
+      const [before, sources] = [entriesAt(app, path), new Map(entriesAt(app, secrets))];
+      const parse = (shown: string, name: string): unknown => {
+        if (!shown.startsWith(secretPrefix)) return unquoted(shown);
+        const source = shown.slice(secretPrefix.length).trim();
+        const key = freeKey(sources, name, source);
+        if (!sources.has(key)) sources.set(key, { source });
+        return { secret: key };
+      };
+      const changed = setEntries(
+        app,
+        path,
+        editedEntries(before, typed, (value) => show(app, value), parse),
+      );
+      const json = JSON.stringify(changed);
+      for (const [, value] of before) {
         const key = at(value, "/secret");
-        const isUsed = typeof key !== "string" || text.includes(`"secret":${JSON.stringify(key)}`);
-        if (!isUsed) changed = set(changed, `${secrets}/${key}`, undefined);
+        if (typeof key === "string" && !json.includes(`"secret":${JSON.stringify(key)}`)) sources.delete(key);
       }
-      return changed;
+      return sources.size + entriesAt(app, secrets).length === 0 ? changed : setEntries(changed, secrets, [...sources]);
     },
   };
 }
@@ -136,26 +217,28 @@ export function environment(path = "/env", secrets = "/secrets"): FormField {
  * Picks the key of a secret entry: `DB`, or `DB-2` if another secret already uses `DB`. Conflicts are possible because all
  * containers of a pod share one set of entries.
  */
-function freeKey(entries: unknown, name: string, source: string): string {
+function freeKey(sources: ReadonlyMap<string, unknown>, name: string, source: string): string {
   for (let n = 1; ; n++) {
     const key = n === 1 ? name : `${name}-${n}`;
-    const taken = at(entries, `/${key}/source`);
-    if (taken === undefined || taken === source) return key;
+    if (!sources.has(key) || at(sources.get(key), "/source") === source) return key;
   }
-}
-
-function linesOf(typed: string): string[] {
-  return typed.split("\n").filter((line) => line.trim() !== "");
 }
 
 const image: FormField = {
   ...text("image", "/container/docker/image"),
   write: (app, typed) => {
-    const named = set(app, "/container/docker/image", typed === "" ? undefined : typed);
-    if (typed === "") return at(named, "/container/docker") === undefined ? set(named, "/container", undefined) : named;
-    return at(named, "/container/type") === undefined ? set(named, "/container/type", "DOCKER") : named;
+    if (typed !== "") {
+      const named = set(app, "/container/docker/image", typed);
+      return at(named, "/container/type") === undefined ? set(named, "/container/type", "DOCKER") : named;
+    }
+    // The container stays for its volumes and ports.
+    const rest = set(set(app, "/container/docker", undefined), "/container/type", undefined);
+    return rest["container"] === undefined ? rest : set(rest, "/container/type", "MESOS");
   },
 };
+
+const portsPath = "/container/portMappings";
+const showPort = (port: Draft): string => String(port["containerPort"] ?? 0);
 
 /**
  * The field for the ports that the program listens on inside the container. Mesos assigns the host ports. Port mappings require a
@@ -164,45 +247,46 @@ const image: FormField = {
 const containerPorts: FormField = {
   key: "containerPorts",
   kind: "text",
-  path: "/container/portMappings",
-  read: (app) =>
-    listAt(app, "/container/portMappings")
-      .map((port) => String(port["containerPort"] ?? 0))
-      .join(", "),
+  path: portsPath,
+  read: (app) => listAt(app, portsPath).map(showPort).join(", "),
   write: (app, typed) => {
-    const before = listAt(app, "/container/portMappings");
-    const ports = typed.split(/[\s,]+/).filter((port) => port !== "");
-    const isOnNetwork = at(app, "/networks/0/mode") === "container";
-    if (ports.length === 0)
-      return set(isOnNetwork ? app : set(app, "/networks", undefined), "/container/portMappings", undefined);
-    const mapped = ports.map((port, i) => ({
-      ...(before[i] ?? (isOnNetwork ? {} : { hostPort: 0 })),
-      containerPort: Number.isNaN(Number(port)) ? port : Number(port),
+    const mode = at(app, "/networks/0/mode");
+    const ports = editedItems(listAt(app, portsPath), wordsOf(typed), showPort, (port, former) => ({
+      ...(former ?? (mode === "container" ? {} : { hostPort: 0 })),
+      containerPort: numberOf(port),
     }));
-    const bridged = at(app, "/networks/0/mode") === undefined ? set(app, "/networks", [{ mode: "container/bridge" }]) : app;
-    return set(bridged, "/container/portMappings", mapped);
+    const needsBridge = mode === undefined && ports.length > 0;
+    return setList(needsBridge ? set(app, "/networks", [{ mode: "container/bridge" }]) : app, portsPath, ports);
   },
 };
 
-/** The field for the names of container networks. Joining one removes the host ports, which would be open to everyone. */
+const joinedNetworks = (app: Draft): readonly Draft[] => listAt(app, "/networks").filter(({ mode }) => mode === "container");
+const showNetwork = ({ name = "default" }: Draft): string => String(name);
+
+/** The field for the names of container networks, on which an app cannot have `portDefinitions`. */
 const networks: FormField = {
   key: "networks",
   kind: "text",
   path: "/networks",
-  read: (app) =>
-    listAt(app, "/networks")
-      .flatMap(({ mode, name = "default" }) => (mode === "container" ? String(name) : []))
-      .join(", "),
+  read: (app) => joinedNetworks(app).map(showNetwork).join(", "),
   write: (app, typed) => {
-    const before = listAt(app, "/networks").filter(({ mode }) => mode === "container");
-    const joined = (typed.match(/[^\s,]+/g) ?? []).map((name, i) => ({ ...before[i], mode: "container", name }));
-    const ports = listAt(app, "/container/portMappings");
-    if (joined.length === 0) return set(app, "/networks", ports.length > 0 ? [{ mode: "container/bridge" }] : undefined);
-    const changed = set(set(app, "/portDefinitions", undefined), "/networks", joined);
-    if (before.length > 0 || ports.length === 0) return changed;
+    const before = joinedNetworks(app);
+    const joined = editedItems(before, wordsOf(typed), showNetwork, (name, former) => ({ ...former, mode: "container", name }));
+    if (joined.length > 0) return set(set(app, "/portDefinitions", undefined), "/networks", joined);
+    if (before.length === 0) return app;
+    return setList(app, "/networks", listAt(app, portsPath).length > 0 ? [{ mode: "container/bridge" }] : []);
+  },
+};
+
+/** A new app that joins a network loses the host ports that `containerPorts` has added, because they are open to everyone. */
+const networksOfNewApp: FormField = {
+  ...networks,
+  write: (app, typed) => {
+    const [changed, ports] = [networks.write(app, typed), listAt(app, portsPath)];
+    if (joinedNetworks(app).length > 0 || joinedNetworks(changed).length === 0 || ports.length === 0) return changed;
     return set(
       changed,
-      "/container/portMappings",
+      portsPath,
       ports.map((port) => set(port, "/hostPort", undefined)),
     );
   },
@@ -221,21 +305,20 @@ export function constraints(
   partsOf: (constraint: Draft) => Parts = asParts,
   packed: (parts: Parts) => unknown = asParts,
 ): FormField {
+  const show = (constraint: unknown): string =>
+    partsOf(constraint as Draft)
+      .map((part) => quoted(String(part), /^\s|\s$|^$/))
+      .join(" ");
+  const parse = (line: string): unknown => {
+    const [, ...parts] = /^(\S+)(?:\s+(\S+))?(?:\s+(.+))?$/s.exec(line.trim()) ?? [];
+    return packed(parts.filter((part) => part !== undefined).map(unquoted));
+  };
   return {
     key: "constraints",
     kind: "lines",
     path,
-    read: (app) =>
-      listAt(app, path)
-        .map((one) => partsOf(one).join(" "))
-        .join("\n"),
-    write: (app, typed) => {
-      const lines = linesOf(typed).map((line) => {
-        const [field = "", operator, ...value] = line.trim().split(/\s+/);
-        return packed([field, ...(operator === undefined ? [] : [operator]), ...(value.length === 0 ? [] : [value.join(" ")])]);
-      });
-      return set(app, path, lines.length === 0 ? undefined : lines);
-    },
+    read: (app) => listAt(app, path).map(show).join("\n"),
+    write: (app, typed) => setList(app, path, editedItems<unknown>(listAt(app, path), linesOf(typed), show, parse)),
   };
 }
 
@@ -258,22 +341,22 @@ const spread: FormField = {
   kind: "text",
   path: "/spread",
   read: (app) => ((at(app, "/spread") as readonly unknown[] | undefined) ?? []).join(", "),
-  write: (app, typed) => {
-    const fields = typed.split(/[\s,]+/).filter((field) => field !== "");
-    return set(app, "/spread", fields.length === 0 ? undefined : fields);
-  },
+  write: (app, typed) => setList(app, "/spread", wordsOf(typed)),
 };
 
-/** The path of the HTTP health check. Other kinds of checks are left unchanged in the JSON. */
+const isHttpCheck = ({ protocol = "HTTP" }: Draft): boolean => /HTTPS?$/i.test(String(protocol));
+
+/** The path of the first HTTP health check. All other checks are left unchanged. */
 const healthPath: FormField = {
   key: "healthPath",
   kind: "text",
   path: "/healthChecks",
-  read: (app) => String(at(app, "/healthChecks/0/path") ?? ""),
+  read: (app) => String(listAt(app, "/healthChecks").find(isHttpCheck)?.["path"] ?? ""),
   write: (app, typed) => {
-    if (typed === "") return set(app, "/healthChecks", undefined);
-    if (at(app, "/healthChecks/0") !== undefined) return set(app, "/healthChecks/0/path", typed);
-    return set(app, "/healthChecks", [{ protocol: "HTTP", path: typed, portIndex: 0 }]);
+    const checks = listAt(app, "/healthChecks");
+    const own = checks.find(isHttpCheck);
+    const edited = typed === "" ? [] : [{ ...(own ?? { protocol: "HTTP", portIndex: 0 }), path: typed }];
+    return setList(app, "/healthChecks", checks.toSpliced(own ? checks.indexOf(own) : checks.length, 1, ...edited));
   },
 };
 
@@ -327,13 +410,17 @@ export function withAutoscalePart(main: FormPart, app: Draft): readonly FormPart
   ];
 }
 
-const appFields: FormPart = {
-  basics: [text("id", "/id"), text("cmd", "/cmd"), image, containerPorts],
-  amounts: [number("cpus"), number("mem"), number("disk"), number("gpus"), number("instances")],
-  rest: [onEveryAgent, networks, environment(), map("labels"), constraints(), spread, healthPath, autoscale],
-};
+function appFormWith(networksField: FormField): Form {
+  const fields: FormPart = {
+    basics: [text("id", "/id"), text("cmd", "/cmd"), image, containerPorts],
+    amounts: [number("cpus"), number("mem"), number("disk"), number("gpus"), number("instances")],
+    rest: [onEveryAgent, networksField, environment(), map("labels"), constraints(), spread, healthPath, autoscale],
+  };
+  return { partsOf: (app) => withAutoscalePart(fields, app) };
+}
 
-export const appForm: Form = { partsOf: (app) => withAutoscalePart(appFields, app) };
+export const appForm = appFormWith(networks);
+export const newAppForm = appFormWith(networksOfNewApp);
 
 export function fieldsOf(parts: readonly FormPart[]): readonly FormField[] {
   return parts.flatMap(({ basics, amounts, rest }) => [...basics, ...amounts, ...rest]);

@@ -6,13 +6,20 @@ import {
   at,
   autoscale,
   constraints,
+  editedItems,
   environment,
+  linesOf,
   listAt,
   map,
   number,
+  numberOf,
+  quoted,
   set,
+  setList,
   text,
+  unquoted,
   withAutoscalePart,
+  wordsOf,
 } from "./form-fields.ts";
 import { messages } from "./messages.ts";
 
@@ -72,7 +79,9 @@ function containerPart({ name }: Draft, index: number, count: number): FormPart 
       number("disk", `${path}/resources/disk`),
     ],
     rest: [environment(`${path}/environment`, "/secrets"), mounts(path), healthPath(path)],
-    ...(count > 1 && { remove: (pod) => syncVolumes({ ...pod, containers: containersOf(pod).filter((_, i) => i !== index) }) }),
+    ...(count > 1 && {
+      remove: (pod) => syncVolumes(pod, { ...pod, containers: containersOf(pod).filter((_, i) => i !== index) }),
+    }),
   };
 }
 
@@ -106,80 +115,57 @@ function image(path: string): FormField {
  */
 function endpoints(container: string): FormField {
   const path = `${container}/endpoints`;
+  const show = ({ name, containerPort }: Draft): string => [name, containerPort].filter((part) => part !== undefined).join(":");
   return {
     key: "endpoints",
     kind: "text",
     path,
-    read: (pod) =>
-      listAt(pod, path)
-        .map(({ name, containerPort }) => [name, containerPort].filter((part) => part !== undefined).join(":"))
-        .join(", "),
+    read: (pod) => listAt(pod, path).map(show).join(", "),
     write: (pod, typed) => {
-      const wanted = typed.split(/[\s,]+/).filter((part) => part !== "");
-      const found = wanted.map((part) => {
+      const before = listAt(pod, path);
+      const found = editedItems(before, wordsOf(typed), show, (part, former) => {
         const [name = "", port] = part.split(":");
-        const { containerPort: _former, ...others } = listAt(pod, path).find((one) => one["name"] === name) ?? {
-          name,
-          hostPort: 0,
-        };
-        return {
-          ...others,
-          ...(port !== undefined && port !== "" && { containerPort: Number.isNaN(Number(port)) ? port : Number(port) }),
-        };
+        const { containerPort: _port, ...others }: Draft = before.find((one) => one["name"] === name) ??
+          former ?? { hostPort: 0 };
+        return { ...others, name, ...(port && { containerPort: numberOf(port) }) };
       });
-      return withNetwork(set(pod, path, found.length === 0 ? undefined : found));
+      const mode = at(pod, "/networks/0/mode") ?? "host";
+      const needsBridge = mode === "host" && found.some((one) => "containerPort" in one && !before.includes(one));
+      return setList(needsBridge ? set(pod, "/networks", [{ mode: "container/bridge" }]) : pod, path, found);
     },
   };
-}
-
-const bridge = "container/bridge";
-
-function withNetwork(pod: Draft): Draft {
-  const isMapped = JSON.stringify(containersOf(pod)).includes('"containerPort":');
-  const mode = at(pod, "/networks/0/mode");
-  if (isMapped && (mode === undefined || mode === "host")) return set(pod, "/networks", [{ mode: bridge }]);
-  return !isMapped && mode === bridge ? set(pod, "/networks", undefined) : pod;
 }
 
 /** A field with one mount per line, such as `shared=data`: the name of a volume that containers can share, and its mount path. */
 function mounts(container: string): FormField {
   const path = `${container}/volumeMounts`;
+  const show = ({ name, mountPath }: Draft): string => `${String(name)}=${quoted(String(mountPath), /^\s|\s$/)}`;
+  const parse = (line: string, former: Draft | undefined): Draft => {
+    const [name = "", ...rest] = line.split("=");
+    return { ...former, name: name.trim(), mountPath: unquoted(rest.join("=").trim()) };
+  };
   return {
     key: "volumeMounts",
     kind: "lines",
     path,
-    read: (pod) =>
-      listAt(pod, path)
-        .map(({ name, mountPath }) => `${String(name)}=${String(mountPath)}`)
-        .join("\n"),
-    write: (pod, typed) => {
-      const lines = typed.split("\n").filter((line) => line.trim() !== "");
-      const found = lines.map((line) => {
-        const cut = line.indexOf("=");
-        const name = (cut < 0 ? line : line.slice(0, cut)).trim();
-        return {
-          ...listAt(pod, path).find((one) => one["name"] === name),
-          name,
-          mountPath: cut < 0 ? "" : line.slice(cut + 1).trim(),
-        };
-      });
-      return syncVolumes(set(pod, path, found.length === 0 ? undefined : found));
-    },
+    read: (pod) => listAt(pod, path).map(show).join("\n"),
+    write: (pod, typed) => syncVolumes(pod, setList(pod, path, editedItems(listAt(pod, path), linesOf(typed), show, parse))),
   };
 }
 
 /**
- * Adds a volume to the pod when a container mounts it, and removes the volume when no container does. Volumes that have settings
+ * Adds a volume to the pod when a container mounts it, and removes the volume with its last mount. Volumes that have settings
  * other than a name are never removed.
  */
-function syncVolumes(pod: Draft): Draft {
-  const named = containersOf(pod).flatMap((container) => listAt(container, "/volumeMounts"));
-  const wanted = new Set(named.map(({ name }) => name));
-  const before = listAt(pod, "/volumes");
-  const kept = before.filter((volume) => Object.keys(volume).length > 1 || wanted.has(volume["name"]));
+function syncVolumes(before: Draft, pod: Draft): Draft {
+  const mountedIn = (one: Draft): Set<unknown> =>
+    new Set(containersOf(one).flatMap((container) => listAt(container, "/volumeMounts").map(({ name }) => name)));
+  const [earlier, wanted] = [mountedIn(before), mountedIn(pod)];
+  const kept = listAt(pod, "/volumes").filter(
+    ({ name, ...settings }) => Object.keys(settings).length > 0 || wanted.has(name) || !earlier.has(name),
+  );
   const missing = [...wanted].filter((name) => kept.every((volume) => volume["name"] !== name)).map((name) => ({ name }));
-  const volumes = [...kept, ...missing];
-  return set(pod, "/volumes", volumes.length === 0 ? undefined : volumes);
+  return setList(pod, "/volumes", [...kept, ...missing]);
 }
 
 /** The field for the path of the HTTP health check. By default, the check uses the container's first endpoint. */
@@ -189,7 +175,7 @@ function healthPath(container: string): FormField {
     ...text("healthPath", `${path}/http/path`),
     path,
     write: (pod, typed) => {
-      if (typed === "") return set(pod, path, undefined);
+      if (typed === "") return at(pod, `${path}/http`) === undefined ? pod : set(pod, path, undefined);
       const endpoint = at(pod, `${path}/http/endpoint`) ?? at(pod, `${container}/endpoints/0/name`) ?? "http";
       return set(pod, `${path}/http`, { ...(at(pod, `${path}/http`) as Draft | undefined), endpoint, path: typed });
     },

@@ -8,11 +8,13 @@ import { span } from "../shared/format.ts";
 import { locale } from "../shared/language.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { useRequest } from "../shared/use-request.ts";
 import type { Cluster, Machine } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
-import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
+import { changeSchedule, type MachineId, withoutMachines, withWindow } from "./maintenance-schedule.ts";
+import { sendCalls } from "./operator-call.ts";
 import { type Permission, PermissionButton, useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
@@ -56,7 +58,7 @@ export function MaintenancePage(): ReactNode {
           empty={hidden ?? messages.noMaintenance}
         />
       </Loading>
-      {isPlanning && <PlanWindow machines={cluster.machines} close={() => setIsPlanning(false)} />}
+      {isPlanning && <PlanWindow close={() => setIsPlanning(false)} />}
       {pending && <ConfirmAction {...pending} cluster={cluster} close={() => setPending(undefined)} />}
     </>
   );
@@ -146,7 +148,7 @@ interface ConfirmActionProps {
 }
 
 function ConfirmAction({ act, machine, cluster, close }: ConfirmActionProps): ReactNode {
-  const { run: send, isPending, error } = useOperatorCalls(close);
+  const { run, isPending, error } = useRequest(() => perform(act, machine), close);
   const tasks = tasksOn(cluster, machine);
   const name = nameOf(machine);
   const { title, what } = {
@@ -161,7 +163,7 @@ function ConfirmAction({ act, machine, cluster, close }: ConfirmActionProps): Re
       isDanger={act === "takeDown" && tasks > 0}
       isPending={isPending}
       error={error}
-      run={() => send([callOf(act, machine, cluster.machines)])}
+      run={run}
       close={close}
     >
       {what}
@@ -175,32 +177,12 @@ function tasksOn(cluster: Cluster, { host }: Machine): number {
   return agents.reduce((sum, { id }) => sum + (byAgent.get(id)?.length ?? 0), 0);
 }
 
-function idOf({ host, ip }: Machine): Readonly<Record<string, string>> {
-  return { ...(host ? { hostname: host } : {}), ...(ip ? { ip } : {}) };
-}
-
-function callOf(act: Act, machine: Machine, machines: readonly Machine[]): OperatorCall {
-  if (act === "takeDown") return { type: "START_MAINTENANCE", start_maintenance: { machines: [idOf(machine)] } };
-  if (act === "bringUp") return { type: "STOP_MAINTENANCE", stop_maintenance: { machines: [idOf(machine)] } };
-  return scheduleOf(machines.filter((other) => keyOf(other) !== keyOf(machine)));
-}
-
-/** The schedule is replaced as a whole, so it must include every window that should remain. */
-function scheduleOf(machines: readonly Machine[]): OperatorCall {
-  const windows = new Map<string, { machine_ids: Readonly<Record<string, string>>[]; unavailability: unknown }>();
-  for (const machine of machines) {
-    const { startMs, durationMs } = machine;
-    const key = `${startMs} ${durationMs}`;
-    const known = windows.get(key);
-    if (known) {
-      known.machine_ids.push(idOf(machine));
-      continue;
-    }
-    const duration = durationMs > 0 ? { duration: { nanoseconds: durationMs * 1e6 } } : {};
-    windows.set(key, { machine_ids: [idOf(machine)], unavailability: { start: { nanoseconds: startMs * 1e6 }, ...duration } });
-  }
-  const schedule = windows.size > 0 ? { windows: [...windows.values()] } : {};
-  return { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } };
+function perform(act: Act, { host, ip }: Machine): Promise<void> {
+  const machines = [{ ...(host ? { hostname: host } : {}), ...(ip ? { ip } : {}) }];
+  if (act === "takeDown") return sendCalls([{ type: "START_MAINTENANCE", start_maintenance: { machines } }]);
+  if (act === "bringUp") return sendCalls([{ type: "STOP_MAINTENANCE", stop_maintenance: { machines } }]);
+  const isRemoved = (id: MachineId): boolean => (id.hostname ?? "").toLowerCase() === host.toLowerCase() && (id.ip ?? "") === ip;
+  return changeSchedule((windows) => withoutMachines(windows, isRemoved));
 }
 
 /**
@@ -209,23 +191,18 @@ function scheduleOf(machines: readonly Machine[]): OperatorCall {
  */
 const defaultLeadMs = 3_600_000;
 
-function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: () => void }): ReactNode {
+function PlanWindow({ close }: { close: () => void }): ReactNode {
   const [hosts, setHosts] = useState("");
   const [start, setStart] = useState(() => localInput(Date.now() + defaultLeadMs));
   const [minutes, setMinutes] = useState<number | string>(60);
-  const { run: send, isPending, error } = useOperatorCalls(close);
-  const run = (): void => {
-    const names = hosts
-      .split(/\s+/)
-      .filter((name) => name !== "")
-      .map((name) => findMachine("name", name)?.ip ?? name);
-    const planned = names.map((host): Machine => {
-      const durationMs = typeof minutes === "number" ? minutes * 60_000 : 0;
-      return { host, ip: "", mode: "DRAINING", startMs: new Date(start).getTime(), durationMs };
-    });
-    const others = machines.filter(({ host }) => !names.includes(host));
-    send([scheduleOf([...others, ...planned])]);
-  };
+  const { run, isPending, error } = useRequest(() => {
+    const names = (hosts.match(/\S+/g) ?? []).map((name) => findMachine("name", name)?.ip ?? name);
+    const unavailability = {
+      start: { nanoseconds: new Date(start).getTime() * 1e6 },
+      ...(minutes !== "" && { duration: { nanoseconds: Math.round(Number(minutes) * 60e9) } }),
+    };
+    return changeSchedule((windows) => withWindow(windows, names, unavailability));
+  }, close);
   return (
     <PlanDialog title={messages.plan} confirm={messages.plan} isPending={isPending} error={error} run={run} close={close}>
       <div className="form">

@@ -8,14 +8,14 @@ import { master } from "./client.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { Name } from "../shared/name.tsx";
+import { useRequest } from "../shared/use-request.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { amountText, kindLabels } from "./meters.tsx";
-import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
+import { sendCalls } from "./operator-call.ts";
 import { type Permission, useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
+import { roleCalls, type RoleShare, type Scalars } from "./role-calls.ts";
 import { RoleExplained } from "./role-explained.tsx";
-
-type Scalars = Readonly<Record<string, number>>;
 
 /** The parts of the master's GET /roles that the page shows. */
 interface Role {
@@ -63,13 +63,14 @@ export function RolesPage(): ReactNode {
  */
 const refetchDelayMs = 2_000;
 
+function fetchRoles(signal?: AbortSignal): Promise<{ readonly roles: readonly Role[] }> {
+  return master.connection.get("/roles", { signal });
+}
+
 function useRoles() {
   const { cluster } = useCluster();
   const { agents, frameworks, roles } = cluster.revisions;
-  const query = useQuery({
-    queryKey: ["roles"],
-    queryFn: ({ signal }) => master.connection.get<{ readonly roles: readonly Role[] }>("/roles", { signal }),
-  });
+  const query = useQuery({ queryKey: ["roles"], queryFn: ({ signal }) => fetchRoles(signal) });
   const { refetch } = query;
   useEffect(() => {
     const timer = setTimeout(() => void refetch(), refetchDelayMs / 4);
@@ -178,26 +179,26 @@ type Typed = Readonly<Record<string, number | string>>;
 
 const noQuota = { guarantee: {}, limit: {} };
 
+/** The master does not list a role that has only defaults. */
+function shareOf({ weight = 1, quota }: Partial<Role> = {}): RoleShare {
+  const { guarantee, limit } = quota ?? noQuota;
+  return { weight, guarantee, limit };
+}
+
 function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode {
   const { name, weight, quota = noQuota, lacks = [] } = role;
   const [newWeight, setWeight] = useState<number | string>(weight);
   const [guarantee, setGuarantee] = useState<Typed>(quota.guarantee);
   const [limit, setLimit] = useState<Typed>(quota.limit);
   const [force, setForce] = useState(false);
-  const { run: send, isPending, error } = useOperatorCalls(close);
+  const { run, isPending, error } = useRequest(async () => {
+    const latest = (await fetchRoles()).roles.find((one) => one.name === name);
+    const edited = { weight: Number(newWeight), guarantee: scalarsOf(guarantee), limit: scalarsOf(limit) };
+    await sendCalls(roleCalls(name, shareOf(role), edited, shareOf(latest), force));
+  }, close);
   // A user who cannot view the quota must not replace it either.
   const quotaPermission = role.quota ? lacks.find((permission) => permission === "update_quotas") : "get_quotas";
   const mayHaveQuota = !name.includes("/");
-  const run = (): void => {
-    const calls: OperatorCall[] = [];
-    if (newWeight !== weight)
-      calls.push({ type: "UPDATE_WEIGHTS", update_weights: { weight_infos: [{ role: name, weight: Number(newWeight) }] } });
-    const config = { role: name, guarantees: scalarsOf(guarantee), limits: scalarsOf(limit) };
-    const before = { role: name, guarantees: scalarsOf(quota.guarantee), limits: scalarsOf(quota.limit) };
-    if (JSON.stringify(config) !== JSON.stringify(before))
-      calls.push({ type: "UPDATE_QUOTA", update_quota: { force, quota_configs: [config] } });
-    send(calls);
-  };
   return (
     <PlanDialog
       title={messages.editRole(name)}
@@ -212,7 +213,7 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
           label={messages.weight}
           description={lacks.includes("update_weights") ? messages.needsPermission("update_weights") : messages.weightHint}
           disabled={lacks.includes("update_weights")}
-          min={0.01}
+          allowNegative={false}
           value={newWeight}
           onChange={setWeight}
         />
@@ -267,8 +268,7 @@ function QuotaRow({ text, guarantee, limit, changeGuarantee, changeLimit }: Quot
   );
 }
 
-/** Empty fields are omitted. */
-function scalarsOf(typed: Typed): Readonly<Record<string, { readonly value: number }>> {
-  const entries = Object.entries(typed).filter(([, value]) => typeof value === "number");
-  return Object.fromEntries(entries.sort().map(([kind, value]) => [kind, { value: Number(value) }]));
+/** Empty fields are omitted. The input gives a number such as 0.50 as text. */
+function scalarsOf(typed: Typed): Scalars {
+  return Object.fromEntries(Object.entries(typed).flatMap(([kind, value]) => (value === "" ? [] : [[kind, Number(value)]])));
 }

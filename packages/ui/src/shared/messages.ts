@@ -66,7 +66,7 @@ export const messages = catalogue({
     oldSince: "Last updated",
     noResponse: "The server did not respond. It is not running, or this computer is offline or cannot reach it.",
     cancelled: "The request was cancelled. If it had already reached the server, it has still taken effect.",
-    pageFailed: "This page could not be shown",
+    pageFailed: "This page could not be loaded. Check the connection, and reload it.",
     reload: "Reload",
     // Numbers
     ago: (time: string) => `${time} ago`,
@@ -137,7 +137,7 @@ export const messages = catalogue({
     oldSince: "最后更新：",
     noResponse: "服务器无响应：服务器可能未运行，或本机已离线、无法访问它。",
     cancelled: "请求已取消。如果请求此前已到达服务器，则仍会生效。",
-    pageFailed: "无法显示此页面",
+    pageFailed: "无法加载此页面。请检查网络连接，然后重新加载。",
     reload: "重新加载",
     ago: (time: string) => `${time}前`,
     seconds: (amount: number) => `${amount} 秒`,

@@ -13,6 +13,8 @@ interface Props {
   readonly isDanger?: boolean;
   /** Disables the confirmation, for example until the plan is shown. */
   readonly isDisabled?: boolean;
+  /** The user has changed nothing, so confirming only closes the dialog. A request could undo what someone else has just set. */
+  readonly isUnchanged?: boolean;
   readonly isPending: boolean;
   readonly error?: Error | null;
   readonly run: () => void;
@@ -22,7 +24,8 @@ interface Props {
 }
 
 /** A confirmation dialog that describes the effect of an action that is not easily undone. */
-export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, error, run, close, children }: Props): ReactNode {
+export function PlanDialog(props: Props): ReactNode {
+  const { title, confirm, isDanger, isDisabled, isUnchanged, isPending, error, run, close, children } = props;
   // Closing would leave the request running, and hide its failure.
   const cancel = isPending ? cancelRequests : close;
   return (
@@ -30,7 +33,7 @@ export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, er
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          if (!isPending) run();
+          if (!isPending) (isUnchanged ? close : run)();
         }}
       >
         {children}

@@ -1,7 +1,8 @@
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { Button } from "../../shared/button.tsx";
 import { catalogue } from "../../shared/language.ts";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { useEdited } from "../../shared/use-edited.ts";
 import { useAction } from "../use-action.ts";
 import type { Member } from "./machine-state.ts";
 import { messages } from "./messages.ts";
@@ -44,13 +45,14 @@ export function PublicAddress({ machine, edit }: { machine: Member; edit: ((mach
 
 /** The counterpart of `mesolite cluster public-address`. */
 export function PublicAddressDialog({ machine, close }: { machine: Member; close: () => void }): ReactNode {
-  const [value, setValue] = useState(machine.publicAddress ?? "");
+  const { value, setValue, isUnchanged } = useEdited(machine.publicAddress ?? "");
   const request = { params: { name: machine.name }, body: { publicAddress: value.trim() || undefined } };
   const save = useAction(() => cluster.call("POST /machines/{name}/public-address", request), close);
   return (
     <PlanDialog
       title={texts.title(machine.name)}
       confirm={texts.save}
+      isUnchanged={isUnchanged}
       isPending={save.isPending}
       error={save.error}
       run={() => save.run(false)}

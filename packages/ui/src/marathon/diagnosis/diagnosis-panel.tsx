@@ -11,7 +11,7 @@ import { Problem } from "../../shared/problem.tsx";
 import { changesOf, type AdvisedChange } from "../advised-changes.ts";
 import type { QueueItem } from "../api.ts";
 import type { App } from "../app.ts";
-import { resetDelay, scaling } from "../change.ts";
+import { patching, resetDelay, scaling } from "../change.ts";
 import { CauseDetails } from "./cause-details.tsx";
 import { failureAdviceText } from "./text.ts";
 import { saveDraft } from "../draft.ts";
@@ -109,9 +109,7 @@ function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
   const plan = (): void => {
     const { patch } = advice;
     // For a pod, the advice only ever changes the instance count.
-    const change = app.pod
-      ? scaling(app, patch.instances ?? app.instances)
-      : { method: "PUT" as const, path: `apps/${app.id}`, body: patch };
+    const change = app.pod ? scaling(app, patch.instances ?? app.instances) : patching(app, patch);
     saveDraft({ title: app.id, change });
     void navigate({ to: "/plan" });
   };

@@ -1,6 +1,8 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
+import { jobEditing } from "../change.ts";
 import { DefinitionEditor } from "../definition-editor.tsx";
+import { editableJob } from "../edited-definition.ts";
 import { jobForm } from "./job-fields.ts";
 import type { Job } from "./jobs.ts";
 import { messages } from "./messages.ts";
@@ -30,22 +32,12 @@ export function CreateJobPage(): ReactNode {
 export function EditJob({ job }: { job: Job }): ReactNode {
   return (
     <DefinitionEditor
-      first={writable(job)}
+      first={editableJob(job)}
       form={jobForm}
       title={job.id}
       isNew={false}
-      changeOf={(body) => ({ method: "PUT", path: `../v0/scheduled-jobs/${job.id}`, body })}
+      changeOf={(body, base) => jobEditing(job.id, body, base)}
       hint={messages.jobHint}
     />
   );
-}
-
-/** Removes the read-only fields. */
-function writable({ activeRuns: _runs, history: _history, schedules, ...definition }: Job): Record<string, unknown> {
-  const {
-    lastSkipped: _skipped,
-    isOneOff: _isOneOff,
-    ...rest
-  } = definition as typeof definition & { readonly lastSkipped?: unknown };
-  return { ...rest, schedules: schedules.map(({ nextRunAt: _next, ...schedule }) => schedule) };
 }

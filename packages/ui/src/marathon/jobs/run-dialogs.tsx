@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { useEdited } from "../../shared/use-edited.ts";
 import type { App } from "../app.ts";
 import { marathon } from "../client.ts";
 import { type Action, useAction } from "../use-action.ts";
@@ -21,10 +22,17 @@ function propsOf(action: Action): { isPending: boolean; error: Error | null; run
 }
 
 export function PriorityDialog({ run, close }: Props): ReactNode {
-  const [priority, setPriority] = useState<string | number>(run.priority);
+  const { value: priority, setValue: setPriority, isUnchanged } = useEdited<string | number>(run.priority);
   const save = useAction(() => marathon.jobs.setPriority(run.jobId, run.id, Number(priority)), close);
   return (
-    <PlanDialog title={messages.priorityOf(run.jobId)} confirm={messages.setPriority} close={close} {...propsOf(save)}>
+    <PlanDialog
+      title={messages.priorityOf(run.jobId)}
+      confirm={messages.setPriority}
+      isDisabled={priority === ""}
+      isUnchanged={isUnchanged}
+      close={close}
+      {...propsOf(save)}
+    >
       <p>{messages.priorityHint}</p>
       <NumberInput label={messages.runPriority} allowDecimal={false} value={priority} onChange={setPriority} data-autofocus />
     </PlanDialog>

@@ -18,7 +18,8 @@ export const editorMessages = catalogue({
     seePlan: "See the plan",
     startOver: "Start over",
     changesDiffer: "The definition was changed after you opened this plan. Review the updated plan below, then deploy again.",
-    changedMeanwhile: "This application was changed after you started editing. Deploying overwrites that change.",
+    changedMeanwhile:
+      "Someone has changed this definition since you started editing. Their change stays, except in the fields that you edit.",
     json: "JSON of the application",
     notAnObject: "The definition must be a JSON object: { … }",
     invalidJson: "Invalid JSON:",
@@ -83,7 +84,7 @@ export const editorMessages = catalogue({
     seePlan: "查看计划",
     startOver: "重新开始",
     changesDiffer: "打开此计划后，定义已被修改。请确认下方更新后的计划，然后重新部署。",
-    changedMeanwhile: "此应用在您开始编辑后已被修改，继续部署将覆盖该修改。",
+    changedMeanwhile: "您开始编辑后，其他人修改了此定义。除您编辑的字段外，其修改都会保留。",
     json: "应用的 JSON",
     notAnObject: "定义必须是 JSON 对象：{ … }",
     invalidJson: "JSON 无效：",

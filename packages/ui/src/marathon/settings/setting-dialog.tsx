@@ -2,6 +2,7 @@ import type { Setting } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useId, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { useEdited } from "../../shared/use-edited.ts";
 import { Choice } from "../cluster/dialogs.tsx";
 import { cluster, status } from "../cluster/queries.ts";
 import { useAction } from "../use-action.ts";
@@ -24,7 +25,10 @@ interface Props {
 export function SettingDialog({ row, isReset, close, showNotes }: Props): ReactNode {
   const { key, help, scope, restarts, ...setting } = row.setting;
   const id = useId();
-  const [value, setValue] = useState(row.isHidden ? "" : (row.value ?? setting.default ?? ""));
+  const initial = row.isHidden ? "" : (row.value ?? setting.default ?? "");
+  const { value, setValue, isUnchanged } = useEdited(initial);
+  // An input drops line breaks, as those of a certificate.
+  const Input = initial.includes("\n") ? "textarea" : "input";
   const [chosen, choose] = useState(row.machine);
   const names = (useQuery(status).data?.machines ?? [])
     .filter(({ role }) => role === "master" || ["agent", "dns", "proxy"].includes(restarts ?? ""))
@@ -43,6 +47,7 @@ export function SettingDialog({ row, isReset, close, showNotes }: Props): ReactN
     <PlanDialog
       title={messages.settingAction(isReset ? messages.resetSetting : messages.editSetting, key, machine)}
       confirm={isReset ? messages.resetSetting : messages.applySetting}
+      isUnchanged={!isReset && isUnchanged && machine === row.machine}
       isPending={action.isPending}
       error={action.error}
       run={() => action.run(false)}
@@ -54,7 +59,7 @@ export function SettingDialog({ row, isReset, close, showNotes }: Props): ReactN
           <>
             <div className="field">
               <label htmlFor={id}>{messages.settingValue}</label>
-              <input
+              <Input
                 id={id}
                 className={row.isHidden || /secret|password|passphrase|token|key$/i.test(key) ? "mono concealed" : "mono"}
                 value={value}

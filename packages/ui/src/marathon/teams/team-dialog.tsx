@@ -1,4 +1,4 @@
-import type { Team, TeamChange, TeamPolicy } from "@mesolite/api";
+import type { Team, TeamPolicy } from "@mesolite/api";
 import { type ReactNode, useId, useState } from "react";
 import { Button } from "../../shared/button.tsx";
 import { Dialog } from "../../shared/dialog.tsx";
@@ -7,6 +7,7 @@ import { cluster } from "../cluster/queries.ts";
 import { TextField, wordsOf } from "../cluster/text-field.tsx";
 import { useAction } from "../use-action.ts";
 import { messages } from "./messages.ts";
+import { teamChange } from "./team-change.ts";
 
 const newTeam: Team = {
   name: "",
@@ -43,20 +44,14 @@ interface Props {
 /** Sends only the edited settings, so that it does not undo the changes of another administrator. */
 export function TeamDialog({ team, isReadOnly, close }: Props): ReactNode {
   const [name, setName] = useState(team?.name ?? "");
-  const [change, setChange] = useState<TeamChange>({});
-  const save = useAction(
-    () =>
-      team
-        ? cluster.call("POST /teams/{name}", { params: { name }, body: change })
-        : cluster.call("POST /teams", { body: { name: name.trim(), ...change } }),
-    close,
-  );
-  const fields: FieldsProps = {
-    team: team ?? newTeam,
-    change,
-    edit: (more) => setChange({ ...change, ...more }),
-    disabled: isReadOnly,
-  };
+  const [edited, setEdited] = useState(team ?? newTeam);
+  const save = useAction(async () => {
+    if (!team) return cluster.call("POST /teams", { body: { name: name.trim(), ...teamChange(newTeam, edited, newTeam) } });
+    // If the team is gone, the server says so.
+    const latest = (await cluster.call("GET /teams")).teams.find((one) => one.name === name) ?? team;
+    return cluster.call("POST /teams/{name}", { params: { name }, body: teamChange(team, edited, latest) });
+  }, close);
+  const fields: FieldsProps = { team: edited, edit: (more) => setEdited({ ...edited, ...more }), disabled: isReadOnly };
   const title = team ? messages.teamTitle(name) : messages.addTeam;
   const form = (
     <div className="form">
@@ -91,15 +86,14 @@ export function TeamDialog({ team, isReadOnly, close }: Props): ReactNode {
 
 interface FieldsProps {
   readonly team: Team;
-  readonly change: TeamChange;
-  readonly edit: (more: TeamChange) => void;
+  readonly edit: (more: Partial<Team>) => void;
   readonly disabled: boolean;
 }
 
-function ShareFields({ team, change, edit, disabled }: FieldsProps): ReactNode {
+function ShareFields({ team, edit, disabled }: FieldsProps): ReactNode {
   const numeric = { type: "number", min: 0, step: "any", disabled };
   const editAmount = (part: "guarantee" | "limit", resource: string, text: string): void => {
-    const { [resource]: _, ...others } = change[part] ?? team[part];
+    const { [resource]: _, ...others } = team[part];
     edit({ [part]: text === "" ? others : { ...others, [resource]: Number(text) } });
   };
   return (
@@ -137,9 +131,9 @@ function ShareFields({ team, change, edit, disabled }: FieldsProps): ReactNode {
   );
 }
 
-function PolicyFields({ team, change, edit, disabled }: FieldsProps): ReactNode {
+function PolicyFields({ team, edit, disabled }: FieldsProps): ReactNode {
   const editPolicy = (member: string, value: boolean | readonly string[] | null): void =>
-    edit({ policy: { ...change.policy, [member]: value } });
+    edit({ policy: { ...team.policy, [member]: value || undefined } });
   const labels: Readonly<Record<keyof TeamPolicy, string>> = { ...messages.policySwitches, ...messages.policyLists };
   return (
     <div className="form">

@@ -4,6 +4,7 @@ import { type ComponentProps, type ReactNode, useEffect, useId, useState } from 
 import { ago } from "../../shared/format.ts";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { Problem } from "../../shared/problem.tsx";
+import { useEdited } from "../../shared/use-edited.ts";
 import { marathon } from "../client.ts";
 import { Choice } from "../cluster/dialogs.tsx";
 import { useAction } from "../use-action.ts";
@@ -26,7 +27,7 @@ export function VolumeDialog({ command, ...props }: Props & { command: VolumeCom
 }
 
 function ResizeDialog({ volume, close }: Props): ReactNode {
-  const [size, setSize] = useState(volume.isUnlimited ? "" : String(volume.sizeMiB ?? ""));
+  const { value: size, setValue: setSize, isUnchanged } = useEdited(volume.isUnlimited ? "" : String(volume.sizeMiB ?? ""));
   const resize = useAction(async () => {
     const sizeMiB = size === "" ? undefined : Number(size);
     await marathon.volumes.resize(volume.id, sizeMiB, { accept: [] });
@@ -36,6 +37,7 @@ function ResizeDialog({ volume, close }: Props): ReactNode {
     <PlanDialog
       title={title}
       confirm={title}
+      isUnchanged={isUnchanged}
       isPending={resize.isPending}
       error={resize.error}
       run={() => resize.run(false)}
