@@ -46,3 +46,20 @@ test("users are added, reset and removed, and every machine follows", async () =
   await rejects(a.client(loginOf(renewed)).whoami(), "unauthenticated");
   await expect.poll(() => b.read("agentCredentials") + b.read("acls"), soon).not.toContain('"ann"');
 });
+
+test("once a team has a limit, a mistyped group creates no team", async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const ofMaster = { "/quota": { configs: [{ role: "shop", limits: { cpus: { value: 2 } } }] }, "/weights": [] };
+  cluster.override = ({ url = "" }) => (url.startsWith("/v2/apps") ? { apps: [] } : ofMaster[url]);
+  const client = a.client();
+  const add = (name: string, ...groups: string[]) => client.addUser({ name, role: "deployer", groups });
+  const setRoles = (value: string) => client.call("POST /settings/changes", { body: { edits: [{ key: "login.roles", value }] } });
+  await add("ann", "/shop");
+  await client.call("POST /teams/{name}", { params: { name: "shop" }, body: { limit: { cpus: 2 } } });
+  await expect(add("bob", "/shop", "shpo/web")).rejects.toThrow("mesolite team add shpo");
+  await expect(client.addUser({ name: "spark", role: "framework", groups: ["/shpo"] })).rejects.toThrow("does not exist");
+  await expect(setRoles("ops=admin,developers=/shpo")).rejects.toThrow("mesolite team add shpo");
+  expect((await client.call("GET /teams")).teams.map(({ name }) => name)).toEqual(["shop"]);
+  await add("bob", "/shop/web");
+  await setRoles("ops=admin,developers=/shop");
+});

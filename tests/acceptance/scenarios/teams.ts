@@ -51,6 +51,8 @@ export function teams(): void {
   });
 
   step("another team with the same Unix user can use neither its logs nor its tasks", async () => {
+    await expect(asAdmin("user add bob --group /blog")).rejects.toThrow("mesolite team add blog");
+    await asAdmin("team set data --limit cpus=none"); // From here on, a new user creates its team again.
     await addUser("bob", "--role deployer --group /blog");
     const [task] = await runningTasks("/data/big");
     for (const words of [`logs ${task?.id}`, `exec ${task?.id} -- true`]) {
