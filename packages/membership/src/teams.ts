@@ -7,7 +7,16 @@ import { type ClusterState, shareFields, type TeamRecord } from "./cluster-state
 import { groupProblem, quoted, unixUsersProblem } from "./names.ts";
 import { withoutChannels } from "./notifications/channels.ts";
 import { type Refusal, refuse } from "./refusal.ts";
-import { appPoliciesOf, defaultUnixUser, emptyTeam, newTeamPolicy, teamNamesOf, teamsOf, unixUsersBelow } from "./team-groups.ts";
+import {
+  appPoliciesOf,
+  defaultUnixUser,
+  emptyTeam,
+  newTeamPolicy,
+  teamNameOf,
+  teamNamesOf,
+  teamsOf,
+  unixUsersBelow,
+} from "./team-groups.ts";
 
 /** Every daemon parses all policies in one step after each change. These limits keep that step short. */
 const maxPolicies = 500;
@@ -58,6 +67,17 @@ export function removeTeam(state: ClusterState, name: string): Result<ClusterSta
     ...withoutChannels(state, ({ team }) => team === name),
     teams: teamsOf(state).filter((team) => team.name !== name),
   });
+}
+
+/** Once any team has a limit, only `addTeam` creates teams, so that a mistyped group cannot escape the limits. */
+export function checkTeamsOf(state: ClusterState, groups: readonly string[]): Result<ClusterState, Refusal> {
+  const teams = teamsOf(state);
+  const missing = groups.map(teamNameOf).find((name) => !teams.some((team) => team.name === name));
+  if (missing === undefined || teams.every(({ limit }) => Object.keys(limit).length === 0)) return ok(state);
+  return refuse(
+    "invalidField",
+    `The team ${missing} does not exist, and would have no limits. Check the spelling with \`mesolite team list\`, or add the team first with \`mesolite team add ${missing}\``,
+  );
 }
 
 /** Sends every team's quota and weight to the master again, after ZooKeeper has lost the master's newest data. */

@@ -25,14 +25,14 @@ import {
   unixUsersIn,
   withUnixUsers,
 } from "./team-groups.ts";
-import { withTeams } from "./teams.ts";
+import { checkTeamsOf, withTeams } from "./teams.ts";
 
 /** Every daemon parses the ACLs of all users in one step after each change. These limits keep that step short. */
 export const userLimits = { users: 200, groupsInTotal: 400, groupsPerUser: 20 } as const;
 
 /**
- * Also creates the teams of the user's groups. Without `runAs`, the user gets the Unix users of its groups. With it, those groups
- * allow the Unix users that all their accounts have.
+ * Also creates the teams of the user's groups, if `checkTeamsOf` allows it. Without `runAs`, the user gets the Unix users of its
+ * groups. With it, those groups allow the Unix users that all their accounts have.
  */
 export function addUser(
   state: ClusterState,
@@ -52,6 +52,9 @@ export function addUser(
   const [ownGroup] = request.groups?.length ? [] : user.groups;
   if (ownGroup !== undefined && others.some(({ groups }) => groups.some((group) => isWithinGroup(group, ownGroup))))
     return refuse("conflict", `The team ${teamNameOf(ownGroup)} has other members. To join it, add --group ${ownGroup}`);
+  // The groups of single sign-on were checked when `login.roles` was set.
+  const checked = checkTeamsOf(state, ownGroup === undefined && password.ssoSubject === undefined ? user.groups : []);
+  if (!checked.ok) return checked;
 
   const previous = teamsOf(state);
   const unixUsers = user.runAs.length > 0 ? narrowedGroups(user, others) : newGroups(user, previous);

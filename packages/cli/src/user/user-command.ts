@@ -12,7 +12,7 @@ Roles
   deployer  may change the apps, pods, jobs and secrets of its groups, use logs and exec on their tasks, and run frameworks
   framework may only run frameworks in its team's role, and use the team's files; without --group, it gets its own team
 
-A top-level group is a team, which is created if it does not exist. "mesolite team" sets its quota and what its tasks may use.
+A top-level group is a team. A missing one is created only while no team has a limit. "mesolite team" sets its quota and what its tasks may use.
 
 Examples
   mesolite user add vera --role viewer

@@ -1,8 +1,10 @@
 import { type Machine, type Setting, type SettingList, type SettingsRequest, settingsRequestSchema } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import {
+  checkTeamsOf,
   type ClusterState,
   daemonOfKey,
+  parseSsoRoles,
   type SettingEdit,
   settingsChanges,
   settingsOf,
@@ -12,7 +14,7 @@ import {
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { checkBackupEdits } from "../backup/repository-settings.ts";
-import { ClusterError } from "../cluster-error.ts";
+import { ClusterError, orThrow } from "../cluster-error.ts";
 import { presetValues } from "../components/component-specs.ts";
 import { booleanParameter, readJsonBody, type Routes } from "./route.ts";
 import { networkNotes, networkPresets, planNetworkEdits } from "../network/network-settings.ts";
@@ -125,6 +127,13 @@ function checkedEdit(context: SettingsContext, state: ClusterState, edit: Settin
     throw new ClusterError("invalidSetting", `${key} applies to the whole cluster. Remove --machine`);
   const value = catalog.check(key, edit.value ?? "");
   if (!value.ok) throw new ClusterError("invalidSetting", `Invalid value of ${key}: ${value.error}`);
+  const grants = key === "login.roles" ? (parseSsoRoles(value.value) ?? []).map(([, grant]) => grant) : [];
+  orThrow(
+    checkTeamsOf(
+      state,
+      grants.filter((grant) => grant.startsWith("/")),
+    ),
+  );
   return { key, value: encodeValue(keys, key, value.value), machineId };
 }
 
