@@ -61,6 +61,10 @@ test("mesolite up with unwritable output serves requests and exits cleanly", asy
     status: 0,
     output: "",
   });
+  expect(await runProgram("mesolite", ["history", "a".repeat(100_000), "--marathon", `http://127.0.0.1:${marathon}`])).toEqual({
+    status: 1,
+    output: expect.stringMatching(/^A name or parameter is too long: .{0,150}\n$/),
+  });
   expect(await up.stop()).toBe(0);
 });
 
@@ -76,11 +80,7 @@ test("a command fails if its output cannot be stored", async () => {
   });
 });
 
-test.each([
-  [["convert"], "name too long"],
-  [["example", "postgres"], "name too long"],
-  [["artifact", "list", "--marathon", "http://127.0.0.1:1"], "is too long"],
-])("mesolite %j explains a very long argument", async (args, message) => {
-  const { status, output } = await runProgram("mesolite", [...args, "a".repeat(100_000)]);
-  expect([status, output.includes(message), output.trimEnd().split("\n").length]).toEqual([1, true, 1]);
+test.each(["convert", "example postgres"])("mesolite %s explains a very long argument", async (command) => {
+  const { status, output } = await runProgram("mesolite", [...command.split(" "), "a".repeat(100_000)]);
+  expect([status, output.includes("name too long"), output.trimEnd().split("\n").length]).toEqual([1, true, 1]);
 });

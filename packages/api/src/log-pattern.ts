@@ -16,12 +16,19 @@ export interface LogPattern {
 /** @throws SyntaxError */
 export function logPattern(source = "", ignoreCase = false): LogPattern {
   const expression = compile(source, ignoreCase ? "is" : "s");
-  const hints = needsSingleLines.test(source) ? requiredTexts(source) : [source];
-  const hint = new RegExp(hints.join("|"), `gm${expression.flags}`);
+  const hints = (needsSingleLines.test(source) ? requiredTexts(source) : [source]).map(
+    (hint) => new RegExp(hint, `gm${expression.flags}`),
+  );
+  // A matching line contains every hint.
   const nextCandidate = (text: string, from: number): number => {
-    if (hints.length === 0) return from;
-    hint.lastIndex = from;
-    return hint.exec(text)?.index ?? -1;
+    let at = from;
+    for (const hint of hints) {
+      hint.lastIndex = from;
+      const match = hint.exec(text);
+      if (!match) return -1;
+      at = Math.max(at, match.index);
+    }
+    return at;
   };
   return {
     expression,
@@ -46,10 +53,10 @@ const needsSingleLines = /\(\?[^:]|(?:[.)]|\\[DSW]|\[\^.*\])[*+{]|^(?:\\?.|\[[^\
 const token = /\\[pPu]\{[^}]*\}|\\u\w{4}|\\x\w\w|\\\d+|\\.|\[(?:\\.|[^\]\\])*\]|\{\d+,?\d*\}|./gsu;
 const literal = /^(?:\\\W|[^$()*+.?[\\\]^{|}])$/u;
 
-/** Returns the longest literal text of each alternative, as patterns. Returns none unless every match contains one of them. */
+/** Returns up to two patterns of literal text that every match contains. They have the longest texts of each alternative. */
 function requiredTexts(source: string): readonly string[] {
   if (/\\[ck]/.test(source)) return []; // These escapes have no fixed length.
-  const longest = [""];
+  const alternatives: string[][] = [[]];
   let run: string[] = [];
   let depth = 0;
   for (const each of [...(source.match(token) ?? []), "$"]) {
@@ -58,11 +65,13 @@ function requiredTexts(source: string): readonly string[] {
       continue;
     }
     if (/^[*?{]/.test(each)) run.pop();
-    if (run.join("").length > longest[0]!.length) longest[0] = run.join("");
+    if (run.length > 0) alternatives[0]!.push(run.join(""));
     run = [];
     if (each === "(") depth++;
     else if (each === ")") depth--;
-    else if (each === "|" && depth === 0) longest.unshift("");
+    else if (each === "|" && depth === 0) alternatives.unshift([]);
   }
-  return longest.includes("") ? [] : longest;
+  if (alternatives.some((texts) => texts.length === 0)) return [];
+  for (const texts of alternatives) texts.sort((a, b) => b.length - a.length);
+  return [...new Set([0, 1].map((rank) => alternatives.map((texts) => texts[rank] ?? texts[0]).join("|")))];
 }

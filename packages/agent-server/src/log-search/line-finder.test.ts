@@ -59,6 +59,11 @@ test("finds the lines that the expression matches one by one", () => {
   );
 });
 
+test("finds lines throughout a large block", () => {
+  const lines = Array.from({ length: 9_000 }, (_, i) => `Größe ${i}`);
+  expect(found("ÖßE \\d*77$", true, Buffer.from(lines.join("\n")))).toEqual(lines.filter((line) => line.endsWith("77")));
+});
+
 test("a long line without the pattern's text costs no backtracking", () => {
   expect(found(".*error|\\w+ failed", true, Buffer.from(`${"a".repeat(150_000)}\nan error`))).toEqual(["an error"]);
 });

@@ -14,6 +14,8 @@ export interface LineFinder {
 const newline = 0x0a;
 export const maxSpans = 4_096;
 const timeoutMs = 20;
+/** How much is decoded at a time. V8 allocates much larger strings several times more slowly. */
+const decodedBytes = 2 ** 15;
 
 export function lineFinder(source = "", ignoreCase = false): LineFinder {
   if (source === "") return { maxBytes: 2 ** 16, find: (block) => spansOf(block, (from) => from) };
@@ -21,12 +23,7 @@ export function lineFinder(source = "", ignoreCase = false): LineFinder {
   if (!ignoreCase && !/[$()*+.?[\\\]^{|}]/.test(source))
     return { maxBytes: 2 ** 20, find: (block) => spansOf(block, (from) => block.indexOf(bytes, from)) };
   const pattern = logPattern(source, ignoreCase);
-  const find = (block: Buffer): ReturnType<LineFinder["find"]> => {
-    const text = block.toString();
-    const spans = unlessSlow(timeoutMs, () => matchingSpans(text, pattern));
-    return spans && text.length < block.length ? inBytes(spans, text, block) : spans;
-  };
-  return { maxBytes: 2 ** 19, find };
+  return { maxBytes: 2 ** 20, find: (block) => unlessSlow(timeoutMs, () => spansOfText(block, pattern)) };
 }
 
 function spansOf(block: Buffer, nextMatch: (from: number) => number): readonly Span[] | undefined {
@@ -41,14 +38,27 @@ function spansOf(block: Buffer, nextMatch: (from: number) => number): readonly S
   return spans;
 }
 
-function matchingSpans(text: string, { nextCandidate, matches }: LogPattern): readonly Span[] | undefined {
+function spansOfText(block: Buffer, pattern: LogPattern): readonly Span[] | undefined {
+  const spans: Span[] = [];
+  for (let from = 0; from < block.length && spans.length <= maxSpans;) {
+    const part = block.subarray(from, block.indexOf(newline, from + decodedBytes) + 1 || block.length);
+    const text = part.toString();
+    const found = matchingSpans(text, pattern);
+    for (const [start, end] of text.length < part.length ? inBytes(found, text, part) : found)
+      spans.push([from + start, from + end]);
+    from += part.length;
+  }
+  return spans.length > maxSpans ? undefined : spans;
+}
+
+function matchingSpans(text: string, { nextCandidate, matches }: LogPattern): readonly Span[] {
   const spans: Span[] = [];
   for (let from = 0; from < text.length;) {
     const at = nextCandidate(text, from);
     const start = at > from ? text.lastIndexOf("\n", at - 1) + 1 : from;
     if (at < 0 || start === text.length) break;
     from = text.indexOf("\n", at) + 1 || text.length + 1;
-    if (matches(text.slice(start, from - 1)) && spans.push([start, from - 1]) > maxSpans) return undefined;
+    if (matches(text.slice(start, from - 1))) spans.push([start, from - 1]);
   }
   return spans;
 }
