@@ -352,13 +352,53 @@ describe("DELETE /v2/volumes/ID", () => {
   });
 });
 
-describe("deleted resident apps", () => {
+describe("a resident app that is deleted without its volumes", () => {
+  function running(): { c: FakeCluster; before: string[] } {
+    const c = cluster(2);
+    c.http("POST", "/v2/apps", resident("/shop/db"));
+    c.advance(30_000);
+    return { c, before: places(c, "/shop/db") };
+  }
+
+  it.each(["/v2/apps/shop/db", "/v2/groups/shop", "/v2/groups"])("keeps its data after DELETE %s", (path) => {
+    const { c, before } = running();
+    expect(c.http("DELETE", path)).toMatchObject({ status: 200, json: { deploymentId: expect.any(String) } });
+    c.advance(60_000);
+    expect([states(c), onAgents(c), reserved(c)]).toEqual([["/shop/db retained"], [before[0]!.split(" ")[1]], []]);
+  });
+
+  it("gets its data back if it is created again at once", () => {
+    const { c, before } = running();
+    c.http("DELETE", "/v2/apps/shop/db");
+    expect(c.http("POST", "/v2/apps", resident("/shop/db")).status).toBe(201);
+    c.advance(30_000);
+    expect([places(c, "/shop/db"), states(c)]).toEqual([before, ["/shop/db in-use"]]);
+  });
+
+  it.each([
+    ["its agent is lost", (c: FakeCluster, { agentId }: Json) => void c.away.add(agentId)],
+    ["its constraints exclude that agent", (_: FakeCluster, { host }: Json) => ({ constraints: [["hostname", "UNLIKE", host]] })],
+  ])("starts elsewhere, as in Apache Marathon, if %s", (_, prepare) => {
+    const { c } = running();
+    const [old] = volumes(c);
+    const more = prepare(c, old);
+    c.http("DELETE", "/v2/apps/shop/db");
+    c.advance(30_000);
+    c.restart();
+    c.http("POST", "/v2/apps", resident("/shop/db", 1, more));
+    c.advance(10_000);
+    expect(c.running("/shop/db").map(({ agent }) => agent.id === old.agentId)).toEqual([false]);
+    expect(volumes(c)).toContainEqual(expect.objectContaining({ id: old.id, state: "retained" }));
+  });
+});
+
+describe("resident apps that are deleted with their volumes", () => {
   function deleted(before: (c: FakeCluster) => void = () => {}): FakeCluster {
     const c = cluster(1);
     c.http("PUT", "/v2/apps", [resident("/a"), resident("/b")]);
     c.advance(30_000);
     before(c);
-    c.http("DELETE", "/v2/groups");
+    c.http("DELETE", "/v2/groups?deleteVolumes=true");
     c.advance(11_000);
     return c;
   }
@@ -395,7 +435,7 @@ describe("deleted resident apps", () => {
     c.http("POST", "/v2/apps", resident("/db"));
     c.advance(30_000);
     const [old] = onAgents(c);
-    c.http("DELETE", "/v2/apps/db");
+    c.http("DELETE", "/v2/apps/db?deleteVolumes=true");
     c.http("POST", "/v2/apps?force=true", resident("/db"));
     c.advance(30_000);
     expect([c.running("/db").length, onAgents(c).length, onAgents(c).includes(old!)]).toEqual([1, 1, false]);
