@@ -107,13 +107,15 @@ test("an older copy of the store retains a newer volume and frees its CPU", asyn
   expect([await states("/orders"), rows("orders")]).toEqual([["retained"], [1]]);
 });
 
-test("the CLI prompts before deleting data on a terminal, but not in a script", async () => {
+test("data is deleted only on request, and on a terminal after a question", async () => {
   const [{ id }] = JSON.parse((await mesolite("volumes", "/orders", "--json")).output) as [{ id: string }];
   expect(onTerminal(`volumes delete ${id.slice(0, 8)}`, "")).toContain("Nothing was deleted");
-  expect(onTerminal("remove -r /v", "n")).toContain("Nothing was deleted");
+  expect(onTerminal("remove -r --volumes /v", "n")).toContain("Nothing was deleted");
   expect([rows("orders"), await states("/v")]).toEqual([[1], ["in-use"]]);
   expect(onTerminal(`volumes delete ${id}`, "y")).toContain("is deleted");
-  expect(await mesolite("remove", "/v/db")).toMatchObject({
+  expect(await mesolite("remove", "/v/db")).toMatchObject({ status: 0, output: expect.stringContaining("is retained") });
+  expect([rows("v").length, await states("/v")]).toEqual([1, ["retained"]]);
+  expect(await mesolite("remove", "--volumes", "/v/db")).toMatchObject({
     status: 0,
     output: expect.stringContaining('deleting volume "data"'),
   });

@@ -154,15 +154,15 @@ test("in a Docker container, the volume is mounted where the image expects it", 
     await expectIncarnation(1, "image");
     await json(url("/v2/apps/image/restart"), { method: "POST" });
     await expectIncarnation(2, "image");
-    await json(url("/v2/apps/image"), { method: "DELETE" });
+    await json(url("/v2/apps/image?deleteVolumes=true"), { method: "DELETE" });
     await eventually("its container is gone", () => docker(socket, "ps", "-aq", "--filter", `ancestor=${image}`) === "");
   } finally {
     docker(socket, "rmi", "-f", image);
   }
 });
 
-test("deleting the app deletes its data", { timeout: 120_000 }, async () => {
-  await json(url("/v2/apps/db"), { method: "DELETE" });
+test("deleting the app with its volumes deletes its data", { timeout: 120_000 }, async () => {
+  await json(url("/v2/apps/db?deleteVolumes=true"), { method: "DELETE" });
   await eventually("the volume is gone", () => !existsSync(volumes()) || readdirSync(volumes()).length === 0);
   await eventually("nothing is reserved any more", async () => {
     const { slaves } = await json<{ slaves: { reserved_resources: object }[] }>(`http://${cluster.masterAddress}/slaves`);

@@ -130,7 +130,7 @@ test(
     await m1.run("mesolite apply store.json");
     await expect.poll(() => w1.run("cat /var/lib/mesos/volumes/roles/apps/*/notes")).toBe("hello\nhello\n");
     expect(await reservedMiB()).toBe(20);
-    await m1.run("mesolite remove /store --yes");
+    await m1.run("mesolite remove /store --volumes --yes");
     await expect.poll(reservedMiB).toBeUndefined();
   },
 );

@@ -8,7 +8,7 @@ Deploy
   restart [APP]        replace all instances, by default of the project in this directory
   stop, start [APP]    suspend a project or app, and resume it; the data stays
   rollback APP         return to the last healthy version
-  remove APP           delete an app with its persistent volumes
+  remove APP           delete an app, and keep its volumes
   run -- COMMAND       run a one-off command on the cluster
 
 Inspect
@@ -80,7 +80,7 @@ Apps
   stop [APP]          stop a project or app, and keep its data and its numbers of instances
   start [APP]         start it again
   kill TASK           replace one instance; --wipe also deletes its persistent volumes
-  remove APP          delete an app, pod or job with its persistent volumes; -r deletes a group
+  remove APP          delete an app, pod or job; -r deletes a group, and --volumes its data
   promote APP         promote a canary deployment, replacing the remaining instances
 
 Persistent volumes

@@ -349,7 +349,7 @@ describe("data is deleted", () => {
     c.advance(30_000);
     c.http("PUT", "/v2/apps//db/pg", { instances: 1 });
     c.advance(30_000);
-    c.http("DELETE", "/v2/apps//db/pg");
+    c.http("DELETE", "/v2/apps//db/pg?deleteVolumes=true");
     c.advance(60_000);
     expect(c.agents.flatMap(({ id }) => c.reservations.of(id))).toEqual([]);
     c.advance(25 * 3600_000);
@@ -362,7 +362,7 @@ describe("data is deleted", () => {
     c.http("POST", "/v2/apps", resident("/pg"));
     c.advance(30_000);
     const kept = c.reservations.of("agent-0");
-    c.http("DELETE", "/v2/apps//pg");
+    c.http("DELETE", "/v2/apps//pg?deleteVolumes=true");
     c.advance(60_000);
     expect(c.reservations.of("agent-0")).toEqual([]);
     c.away.add("agent-0");

@@ -20,7 +20,7 @@ function withPendingDeletion() {
   c.advance(30_000);
   const [beforeDeletion, before] = [new Map(c.store), places(c, "/db")];
   c.away.add("agent-0");
-  c.http("DELETE", "/v2/apps/db");
+  c.http("DELETE", "/v2/apps/db?deleteVolumes=true");
   c.advance(30_000);
   return { c, before, beforeDeletion, afterDeletion: new Map(c.store) };
 }

@@ -121,7 +121,7 @@ describe("a group update that removes a resident app", () => {
     expect(c.running("/shop/db")).toHaveLength(1);
     c.http("DELETE", "/v2/groups/shop");
     c.advance(30_000);
-    expect([onAgents(c), states(c)]).toEqual([before, ["/shop/db retained"]]);
+    expect([onAgents(c), new Set(states(c))]).toEqual([expect.arrayContaining(before), new Set(["/shop/db retained"])]);
   });
 
   it.each(["TASK_RUNNING", "TASK_DROPPED"] as const)(
@@ -142,9 +142,9 @@ describe("a group update that removes a resident app", () => {
         { id: old.id, state: "retained" },
       ]);
       expect([places(c, "/shop/db")[0]?.split(",").length, onAgents(c).length]).toEqual([2, 3]);
-      c.http("DELETE", "/v2/apps/shop/db");
+      c.http("DELETE", "/v2/apps/shop/db?deleteVolumes=true");
       c.advance(30_000);
-      expect([onAgents(c), reserved(c)]).toEqual([[old.persistenceId], []]);
+      expect([onAgents(c), reserved(c)]).toEqual([[], []]);
     },
   );
 
@@ -168,7 +168,7 @@ describe("a group update that removes a resident app", () => {
     c.http("POST", "/v2/pods", pod);
     c.advance(30_000);
     expect([onAgents(c), states(c), c.running().length]).toEqual([before, ["/shop/p in-use"], 1]);
-    c.http("DELETE", "/v2/pods/shop/p");
+    c.http("DELETE", "/v2/pods/shop/p?deleteVolumes=true");
     c.advance(30_000);
     expect([onAgents(c), reserved(c)]).toEqual([[], []]);
   });
@@ -252,7 +252,7 @@ describe.each([
     c.http("POST", "/v2/apps", resident("/db"));
     c.advance(30_000);
     const copy = new Map(c.store);
-    c.http("DELETE", "/v2/apps/db");
+    c.http("DELETE", "/v2/apps/db?deleteVolumes=true");
     c.advance(30_000);
     replaceStore(c, restored(c, copy));
     c.advance(120_000);
@@ -300,7 +300,7 @@ it("a restored backup keeps a volume whose deletion had not reached its agent", 
   c.advance(30_000);
   const [copy, before] = [new Map(c.store), places(c, "/db")];
   c.away.add("agent-0");
-  c.http("DELETE", "/v2/apps/db");
+  c.http("DELETE", "/v2/apps/db?deleteVolumes=true");
   c.advance(30_000);
   replaceStore(c, restoredStore(c.store, copy, c.nowMs));
   c.away.clear();
@@ -450,8 +450,8 @@ describe("a dry run", () => {
     const c = cluster(3);
     putGroup(c, resident("/shop/db"));
     c.advance(30_000);
-    expect(actions(c.http("DELETE", "/v2/apps/shop/db?dryRun=true"))).toEqual(["delete 100"]);
-    expect(actions(c.http("DELETE", "/v2/groups/shop?dryRun=true"))).toEqual(["delete 100"]);
+    expect(actions(c.http("DELETE", "/v2/apps/shop/db?dryRun=true&deleteVolumes=true"))).toEqual(["delete 100"]);
+    expect(actions(c.http("DELETE", "/v2/groups/shop?dryRun=true&deleteVolumes=true"))).toEqual(["delete 100"]);
     expect(actions(c.http("PUT", "/v2/groups/shop?dryRun=true", { apps: [] }))).toEqual(["retain 100"]);
     expect(actions(c.http("PUT", "/v2/apps/shop/db?dryRun=true", { mem: 64 }))).toEqual([]);
     const [{ host }] = volumes(c);

@@ -168,7 +168,7 @@ describe("a move", () => {
     ["PUT", { instances: 0 }, "done", ["host-0 moved", "host-1 suspended"]],
     ["PUT", { mem: 1024 }, "failed", ["host-0 in-use"]],
     ["PUT", { constraints: [["hostname", "IS", "host-0"]] }, "failed", ["host-0 in-use"]],
-    ["DELETE", undefined, "failed", []],
+    ["DELETE", undefined, "done", ["host-0 moved", "host-1 appRemoved"]],
   ])("copes with %s %j", (method, body, step, expected) => {
     for (const during of ["copying", "finishing"]) {
       const c = running();

@@ -176,7 +176,7 @@ export const appOperations = {
   deleteApp: {
     method: "DELETE",
     path: "/v2/apps/{appId}",
-    summary: "Delete an app, and destroy its persistent volumes unless it is a Compose service",
+    summary: "Delete an app, and retain its persistent volumes",
     query: { force: force.default(true), dryRun, deleteVolumes, ...enforcement },
     responses: deployed,
     errors: removalErrors("appNotFound"),

@@ -82,7 +82,7 @@ export const groupOperations = {
   deleteRootGroup: {
     method: "DELETE",
     path: "/v2/groups",
-    summary: "Delete all groups, apps and pods, and destroy their persistent volumes, except those of Compose services",
+    summary: "Delete all groups, apps and pods, and retain their persistent volumes",
     query: { ...change, deleteVolumes },
     responses: deployed,
     errors: removalErrors(),
@@ -171,7 +171,7 @@ export const groupOperations = {
   deleteGroup: {
     method: "DELETE",
     path: "/v2/groups/{groupId}",
-    summary: "Delete a group with its apps and pods, and destroy their persistent volumes, except those of Compose services",
+    summary: "Delete a group with its apps and pods, and retain their persistent volumes",
     query: { ...change, deleteVolumes },
     responses: deployed,
     errors: removalErrors("groupNotFound"),

@@ -123,7 +123,7 @@ export const podOperations = {
   deletePod: {
     method: "DELETE",
     path: "/v2/pods/{podId}",
-    summary: "Delete a pod, kill its instances and destroy its persistent volumes",
+    summary: "Delete a pod, kill its instances and retain its persistent volumes",
     query: { ...change, deleteVolumes },
     responses: { 200: planned, 202: { description: "The deployment has started.", headers: ["Marathon-Deployment-Id"] } },
     errors: removalErrors("podNotFound"),

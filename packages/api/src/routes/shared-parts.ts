@@ -59,7 +59,7 @@ export function appEmbeds(prefix: string): readonly string[] {
 
 export const change = { force, dryRun, ...enforcement };
 export const deleteVolumes = boolean(
-  "Also destroys the volumes of Compose services, retained volumes, and the named volumes in the group that nothing else uses. For an app or pod, only the named volumes that it mounts.",
+  "Also destroys the volumes of the instances, retained volumes, and the named volumes in the group that nothing else uses. For an app or pod, only the named volumes that it mounts.",
 ).default(false);
 export const wipe = boolean("Also destroys the persistent volumes of the instances.").default(false);
 export const kill = { scale: boolean("Scales the app down instead of replacing the tasks.").default(false), wipe, ...change };

@@ -26,11 +26,9 @@ export function addChangeCommands(program: Command): void {
     .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")
     .option("-y, --yes", "delete the volumes without asking for confirmation")
     .action((task: string, options: KillOptions) => report(() => kill(task, options)));
-  addYesOption(
-    add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job. A Compose service keeps its data"),
-  )
+  addYesOption(add(program, "remove <name>", "Delete an app, a pod or a job. Its volumes are retained"))
     .option("-r, --recursive", "delete a group with its apps and pods; its jobs stay")
-    .option("--volumes", "also delete the data of Compose services, and the named volumes that nothing else uses")
+    .option("--volumes", "also delete its volumes, and the named volumes that nothing else uses")
     .action((name: string, options: Parameters<typeof remove>[1]) => report(() => remove(name, options)));
 }
 

@@ -1,6 +1,5 @@
 /** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan, Volume } from "@mesolite/api";
-import { isComposeService } from "@mesolite/base";
 import type { ProjectAction } from "@mesolite/client";
 import { problemText } from "../cluster/error-text.ts";
 import { attempt, bestEffort, change, ifAvailable, marathonAt, optional, required } from "../cluster/request.ts";
@@ -91,7 +90,7 @@ export async function remove(name: string, options: RemoveOptions): Promise<void
   if (kind === "groups" && count === 0 && options.volumes) await deleteRetained(id, { ...options, recursive: true });
   const volumes = (await findVolumes(options.marathon, id)) ?? [];
   // Apache Marathon lists no volumes. It must never receive the dry run, because it would ignore `dryRun` and delete the app.
-  const deleted = new Set(volumes.length > 0 ? await confirmDataLoss(found, options) : []);
+  const deleted = new Set(options.volumes && volumes.length > 0 ? await confirmDataLoss(found, options) : []);
   await deployChange(
     { id, isGroup: kind === "groups" },
     client[kind].remove(id, { force: options.force, deleteVolumes: options.volumes }),
@@ -172,12 +171,6 @@ async function confirmDataLoss({ kind, id }: Found, options: RemoveOptions): Pro
   const client = marathonAt(options.marathon);
   const dryRun = client.write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true, deleteVolumes: options.volumes } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
-  // Marathon 0.4.0 destroys the volumes of a Compose service too.
-  for (const appId of new Set(options.volumes ? [] : volumes.map((volume) => volume.appId)))
-    if (isComposeService(await optional(client.apps.get(appId))))
-      throw new CommandError(
-        `This version of Marathon would delete the data of ${appId}. To keep the data, upgrade the cluster, or run "mesolite scale ${appId} 0" instead. To delete it, add --volumes`,
-      );
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   if (volumes.length > 0) await confirmDeletion(options);
   return volumes.map((volume) => volume.id);

@@ -295,7 +295,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   recordUploadTerms(turn, plan, options.by === "marathon" ? undefined : options.by.uploadChecks);
   saveRoot(turn, after, plan.change, encoded);
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
-  if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed);
+  if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed, removal !== undefined);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   if (options.secondStepOf) removeDeployment(turn, options.secondStepOf);
   for (const other of conflicting)

@@ -43,6 +43,8 @@ export interface Instance {
    * The resources and volumes that `agent` holds for the instance, even between tasks. Set only for apps with persistent volumes.
    */
   readonly reservation?: Reservation;
+  /** Set when a client deletes the app. It becomes `isOptional` of the retained volumes. */
+  readonly hasOptionalData?: true | undefined;
   /** For a sidecar, the task whose namespaces `task` has joined. */
   readonly ownerTaskId?: string | undefined;
 }

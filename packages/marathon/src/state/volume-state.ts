@@ -46,6 +46,11 @@ export interface RetainedVolumes extends InstanceVolumes {
   readonly incarnation: number;
   /** When the data was last in use. 0 means unknown, so that volumes with a known time are reused first. */
   readonly stoppedAtMs: number;
+  /**
+   * Set if a client has deleted an app that is not a Compose service. The clients of Apache Marathon do that to get away from an
+   * agent, so a new app with the same ID does not wait for these volumes.
+   */
+  readonly isOptional?: true | undefined;
   /** The CPU, memory and ports of the instance have been unreserved. */
   readonly isTrimmed?: boolean;
   /**
@@ -223,10 +228,10 @@ export function volumesOfInstance(instance: Instance, nowMs: number): InstanceVo
 /** The record that retains the volumes of an instance. Returns undefined for an instance without a reservation. */
 export function retainedOf(instance: Instance, reason: RetentionReason, nowMs: number): RetainedVolumes | undefined {
   const owned = volumesOfInstance(instance, nowMs);
-  const { number, replica, task, goal, stoppedAtMs = instance.sinceMs } = instance;
+  if (!owned) return undefined;
+  const { number, replica, task, goal, stoppedAtMs = instance.sinceMs, hasOptionalData: isOptional } = instance;
   const lastUseMs = goal === "Running" ? nowMs : stoppedAtMs;
   const incarnation = task?.incarnation ?? 0;
-  return (
-    owned && { ...owned, volumes: confirmedVolumes(owned.volumes), reason, number, replica, incarnation, stoppedAtMs: lastUseMs }
-  );
+  const volumes = confirmedVolumes(owned.volumes);
+  return { ...owned, volumes, reason, number, replica, incarnation, stoppedAtMs: lastUseMs, isOptional };
 }

@@ -16,8 +16,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
 import { liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
 import type { Turn } from "../turn.ts";
-import { allVolumes, ownedVolumes, retainedVolumes } from "./list-volumes.ts";
-import { reusableVolumes } from "./reuse-retained.ts";
+import { allVolumes } from "./list-volumes.ts";
 import { pollWithin } from "./track-named.ts";
 
 /**
@@ -36,20 +35,9 @@ export interface Removal {
   readonly withVolumes: boolean;
 }
 
-/**
- * Returns the volumes that a removal destroys. As in Apache Marathon, those of a plain app go with the app. Those of a Compose
- * service, and named volumes, need `withVolumes`.
- */
+/** Returns the volumes that a removal destroys. */
 export function destroyedBy(state: MarathonState, { id, withVolumes }: Removal, { apps }: RootChange): readonly Volume[] {
-  if (!withVolumes) {
-    const plain = Object.values(apps).flatMap(({ before, after }) =>
-      before && !after && isResident(before) && !isComposeService(before) ? before : [],
-    );
-    return plain.flatMap((app) => [
-      ...state.instances.ofApp(app.id).flatMap((instance) => ownedVolumes(state, instance)),
-      ...reusableVolumes(state, app).flatMap((kept) => retainedVolumes(state, kept)),
-    ]);
-  }
+  if (!withVolumes) return [];
   const app = apps[id]?.before;
   const isOwn = (name: string): boolean =>
     isWithin(parentId(name), app ? parentId(id) : id) && (!app || volumeNamesOf(app).includes(name));
@@ -90,11 +78,14 @@ export function deletionRefusal(state: MarathonState, caller: Caller, { id, appI
  * Destroys some volumes of removed apps, and retains the others. The decision is stored atomically with the change, so that neither
  * a failover nor a later change to the same app can alter it.
  */
-export function releaseRemovedApps(turn: Turn, { apps }: RootChange, destroyed: readonly Volume[]): void {
+export function releaseRemovedApps(turn: Turn, { apps }: RootChange, destroyed: readonly Volume[], isDeletion: boolean): void {
   destroyVolumes(turn, destroyed);
-  for (const { before, after } of Object.values(apps))
-    if (before && !after && isResident(before))
-      for (const instance of turn.state.instances.ofApp(before.id)) decommission(turn, instance);
+  for (const { before, after } of Object.values(apps)) {
+    if (!before || after || !isResident(before)) continue;
+    const isOptional = isDeletion && !isComposeService(before);
+    for (const instance of turn.state.instances.ofApp(before.id))
+      decommission(turn, isOptional ? { ...instance, hasOptionalData: true } : instance);
+  }
 }
 
 /** An instance that owns one of the volumes is removed too, and its other volumes are retained. */

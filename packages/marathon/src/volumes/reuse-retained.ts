@@ -1,5 +1,6 @@
 import { terminatedTask } from "../instances/provision.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
+import { constraintMismatches } from "../matching/match-offer.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -10,7 +11,7 @@ import { type RetainedVolumes, isOldCopy } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 
-type Owners = Pick<MarathonState, "volumes" | "instances">;
+type Owners = Pick<MarathonState, "volumes" | "instances" | "agents" | "missing" | "evacuations" | "homeRegion">;
 
 /**
  * Returns the retained volumes that `app` can reuse. A volume is reusable if the app declares a volume with the same container
@@ -45,17 +46,28 @@ export function volumesAtLaunch(
 }
 
 /** Returns the retained volumes that the next instances of an app will use. */
-export function reusableVolumes(
-  { volumes, instances }: Owners,
-  app: App,
-  among?: readonly RetainedVolumes[],
-): readonly RetainedVolumes[] {
+export function reusableVolumes(state: Owners, app: App, among?: readonly RetainedVolumes[]): readonly RetainedVolumes[] {
+  const { volumes, instances } = state;
   if (volumes.retained.size === 0 || !isResident(app)) return [];
   const usable = (among ?? volumes.retained.ofApp(app.id)).map((kept) => ({
     ...kept,
     volumes: awaitedBy({ volumes }, app, kept),
   }));
-  return usable.filter((kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId));
+  return usable.filter(
+    (kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId) && (!kept.isOptional || isWithinReach(state, app, kept)),
+  );
+}
+
+/** Whether the data exists on an agent on which the app can run. Before the first poll, every agent is assumed to be there. */
+function isWithinReach(state: Owners, app: App, { agent, volumes }: RetainedVolumes): boolean {
+  const { agentId } = agent;
+  return (
+    (state.agents.byId.has(agentId) || !state.volumes.hasPolled) &&
+    !state.missing.sinceMs.has(agentId) &&
+    !state.evacuations.has(agentId) &&
+    !volumes.some(({ uuid }) => isVolumeLost(state.volumes, agentId, uuid)) &&
+    constraintMismatches(app, agent, [], state.homeRegion).length === 0
+  );
 }
 
 /** Converts retained volumes to a suspended instance, with the ID from the reservation's labels. */

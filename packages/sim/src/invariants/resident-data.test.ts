@@ -29,7 +29,8 @@ it("detects a limit that is lowered below the data", () => {
 });
 
 it.each<[string, string, object, boolean]>([
-  ["DELETE", "/v2/apps/app-1", {}, true],
+  ["DELETE", "/v2/apps/app-1", {}, false],
+  ["DELETE", "/v2/apps/app-1", { deleteVolumes: ["true"] }, true],
   ["DELETE", "/v2/apps/app-1/tasks", { wipe: ["true"] }, true],
   ["DELETE", "/v2/volumes/u", {}, true],
   ["DELETE", "/v2/apps/app-1/tasks", {}, false],

@@ -1,5 +1,5 @@
 import type { AgentState } from "@mesolite/agent";
-import { type ContainerSpec, type ContainerVolume, isComposeService } from "@mesolite/base";
+import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
 import { agentOfOffer, type AgentReservations, allVolumes, holderOf, type MarathonEvent } from "@mesolite/marathon";
 import type { MasterState } from "@mesolite/master";
 import { scalarTotal } from "@mesolite/resources";
@@ -18,8 +18,8 @@ interface KeptBy {
 const dataMiB = 20;
 
 /**
- * Tracks the volumes of Marathon's apps. A volume may be destroyed only after a client has deleted the volume, deleted its app,
- * or wiped its instance.
+ * Tracks the volumes of Marathon's apps. A volume may be destroyed only after a client has deleted the volume, deleted its app
+ * with `deleteVolumes`, or wiped its instance.
  */
 export class ResidentData {
   /** For each instance, the volume that it last had at each container path. */
@@ -35,7 +35,7 @@ export class ResidentData {
     if (event.kind !== "apiRequest" || event.method !== "DELETE") return;
     const [, kind, name, rest] = /^\/v2\/(apps|pods|volumes)\/([^/:]+)(.*)$/.exec(event.path) ?? [];
     const isWipe = event.query["wipe"] !== undefined;
-    const keepsData = isComposeService(view.root.apps.get(`/${name}`)) && event.query["deleteVolumes"] === undefined;
+    const keepsData = event.query["deleteVolumes"]?.[0] !== "true";
     for (const { id, persistenceId, appId, instanceId } of allVolumes(view)) {
       const isOfApp =
         appId === `/${name}` && ((rest === "" && !keepsData) || (isWipe && view.instances.get(instanceId) !== undefined));

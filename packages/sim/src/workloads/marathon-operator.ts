@@ -132,6 +132,7 @@ export class MarathonOperator {
    */
   readonly #bias: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
   readonly #apps = new Map<string, AppScript>();
+  #removals = 0;
   /** All apps that were ever created: a rollback or a restore may bring one back. */
   readonly #scripts = new Map<string, AppScript>();
   readonly #history: HistoryScript | undefined;
@@ -453,7 +454,8 @@ export class MarathonOperator {
   }
 
   #remove(app: AppScript, path = `/v2/apps${app.id}`): void {
-    this.write("remove", app.id, { method: "DELETE", path }, (status) => {
+    const query = { deleteVolumes: [String(this.#removals++ % 2 === 0)] };
+    this.write("remove", app.id, { method: "DELETE", path, query }, (status) => {
       if (status === 200 || status === 202 || status === 404) this.#apps.delete(app.id);
     });
   }

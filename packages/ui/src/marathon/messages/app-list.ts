@@ -54,7 +54,7 @@ export const appListMessages = catalogue({
     scaleTo: (n: number) => `Scale to ${n}`,
     restartAll: (n: number) => `Restart ${plural(n, "instance")}`,
     deleteData: "Delete all its volumes that no other app or job uses",
-    dataIsRetained: "Otherwise, named volumes and the volumes of a Compose service are retained.",
+    dataIsRetained: "Otherwise, its volumes are retained, and an application with the same ID gets them back.",
     destroyPlan: "Its definition and all its versions are removed.",
   },
   zh: {
@@ -108,7 +108,7 @@ export const appListMessages = catalogue({
     scaleTo: (n) => `调整为 ${n} 个实例`,
     restartAll: (n) => `重启 ${n} 个实例`,
     deleteData: "删除其所有卷（其他应用或作业正在使用的卷除外）",
-    dataIsRetained: "否则，命名卷和 Compose 服务的卷会保留。",
+    dataIsRetained: "否则，它的卷会保留，之后具有相同 ID 的应用会继续使用这些卷。",
     destroyPlan: "将删除其定义和所有历史版本。",
   },
 });
