@@ -9,7 +9,9 @@ const kind = enumOf(
 export const volumeOperationRequestSchema = object(
   {
     kind,
-    target: string("The ID of an app, pod or job, the full name of a named volume, or the ID of a volume or its beginning."),
+    target: string(
+      "The ID of an app, pod or job, the full name of a named volume, or the ID of a volume or its beginning. A backup, restore, import or verification of an app, pod or job covers the volumes that it writes in its own group.",
+    ),
     to: string(
       "For a move, a restore, an import, a verification or a download: the machine name, host name or ID of the agent. By default, Marathon chooses one.",
     ).optional(),
@@ -33,6 +35,8 @@ export const volumeOperationSchema = object(
     kind,
     target: string("The app, pod, job or named volume."),
     volumeIds: array(string("An ID."), "The volumes that are read or replaced."),
+    replaces: array(string("A name."), "The volumes that get other data, by their full names or as `APP:PATH`.").optional(),
+    moves: array(string("A name."), "The volumes that are copied to the other machine with their current data.").optional(),
     stops: array(string("An ID."), "The apps, pods and jobs that stop and start again."),
     migrations: array(string("An ID."), "The migrations that run again on the new data.").optional(),
     unreachableMachine: string(

@@ -132,7 +132,7 @@ function nameOf({ kind, target, id }: VolumeOperation): string {
   return `${kind === "verify" ? "verification" : kind} of ${target} (${id.slice(0, 8)})`;
 }
 
-function planText({ kind, target, from, to, stops, migrations, backup, message }: VolumeOperation): string {
+function planText({ kind, target, from, to, replaces, moves, stops, migrations, backup, message }: VolumeOperation): string {
   const source = backup ? ` from ${backupText(backup)}` : "";
   const place = to === undefined ? "" : ` on ${to}`;
   const title =
@@ -140,6 +140,8 @@ function planText({ kind, target, from, to, stops, migrations, backup, message }
       ? `Move ${target} from ${from} to ${to ?? "another machine"}`
       : `${kind === "restore" ? "Restore" : "Import into"} ${target}${source}${place}`;
   const notes = [
+    replaces && `Replaces the data of: ${replaces.join(", ")}`,
+    moves && `Moves with its current data: ${moves.join(", ")}`,
     stops.length > 0 && `Restarts when the new copy is ready: ${stops.join(", ")}`,
     migrations && `Runs again before the services start: ${migrations.join(", ")}`,
     backup && "The restored data lacks all changes since that backup",

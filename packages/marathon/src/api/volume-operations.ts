@@ -2,7 +2,13 @@
 import { type VolumeOperation, volumeOperationRequestSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { ApiResponse } from "../messages.ts";
-import { destinationOf, type TransferOrder, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import {
+  destinationOf,
+  getsOtherData,
+  isReplacing,
+  type TransferOrder,
+  type VolumeOperationRecord,
+} from "../model/volume-operation.ts";
 import { type Caller, type CanView, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
@@ -27,11 +33,19 @@ function pathOf(id: string): string {
 export function operationJson(state: MarathonState, record: VolumeOperationRecord, canView: CanView): VolumeOperation {
   const { id, kind, target, volumeIds, stops, from, step, message, backup, isScheduled, startedAtMs, finishedAtMs } = record;
   const { doneBytes, totalBytes } = state.volumeOperations.progress.get(id) ?? {};
+  const members = isReplacing(record) ? record.sets.flatMap((set) => set.parts.map((part) => ({ set, part }))) : [];
+  const namesOf = (isReplaced: boolean): string[] | undefined => {
+    const chosen = members.filter(({ set, part }) => canView(set.owner) && getsOtherData(part) === isReplaced);
+    const names = chosen.map(({ set, part }) => (set.isNamed ? set.owner : `${set.owner}:${part.containerPath}`));
+    return names.length > 0 ? names : undefined;
+  };
   return {
     id,
     kind,
     target,
     volumeIds,
+    replaces: namesOf(true),
+    moves: namesOf(false),
     stops: [...new Set([...stops, ...(record.dependants ?? [])])].filter((one) => canView(pathOf(one))),
     migrations: record.migrations?.filter((one) => canView(one)),
     unreachableMachine: step === "planned" ? unreachableHome(state, record) : undefined,

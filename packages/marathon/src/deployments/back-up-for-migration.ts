@@ -5,7 +5,7 @@ import type { App } from "../runspec/app/app.ts";
 import { backupsOf } from "../runspec/app/same-config.ts";
 import { migrationBackups, operationOfVolume } from "../state/volume-operation-state.ts";
 import type { Turn } from "../turn.ts";
-import { backupSettingsOf, currentVolumes, targetsOf } from "../volume-backups/current-volumes.ts";
+import { backupSettingsOf, currentVolumes, targetsOf, writtenVolumes } from "../volume-backups/current-volumes.ts";
 import { startVolumeOperations } from "../volume-operations/start-operations.ts";
 
 /**
@@ -19,7 +19,7 @@ export function backUpForMigration(turn: Turn, migration: App): Result<boolean> 
   );
   if (apps.length === 0) return ok(true);
   const beforeMigration = migration.versionInfo.lastConfigChangeAt;
-  const targets = new Set(apps.flatMap(({ id }) => targetsOf(state, id)));
+  const targets = new Set(apps.flatMap(({ id }) => [...targetsOf(state, id), ...writtenVolumes(state, id).foreign]));
   let isSaved = true;
   for (const volume of [...currentVolumes(state)]) {
     if (!targets.has(volume.target) || !backupSettingsOf(state, volume)?.beforeMigration) continue;

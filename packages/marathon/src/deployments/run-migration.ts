@@ -7,6 +7,7 @@ import type { App } from "../runspec/app/app.ts";
 import { scheduleInstances } from "../scaling/scale-app.ts";
 import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
 import { sized } from "../state/coverage.ts";
+import { stoppedDependency, withDependencies } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { putCompletion, releaseDependants, repeatMigration } from "../versions/record-completion.ts";
@@ -25,7 +26,7 @@ export function runMigration(turn: Turn, app: App): boolean {
   stopUnwanted(turn, app);
   if (hasFailed(state, app) && isOptional(state, app)) putCompletion(turn, app, { complete: 1, failed: 0, skipped: "optional" });
   if (endedOf(state, app) > 0) return !hasFailed(state, app);
-  if (state.instances.countOf(app.id) > 0) return false;
+  if (state.instances.countOf(app.id) > 0 || stoppedDependency(state, app)) return false;
   const isReady = awaitedDependency(state, app) === undefined;
   const saved = isReady && !isRepeated ? backUpForMigration(turn, app) : ok(isReady);
   if (!saved.ok)
@@ -85,6 +86,13 @@ function isOptional({ root }: MarathonState, { id }: App): boolean {
 
 /** Returns a dependency that has no usable instance. The order of a deployment covers only the apps that it changes. */
 export function awaitedDependency(state: MarathonState, app: App): string | undefined {
+  // A migration of replaced data is not part of the deployment that starts its database again.
+  const below = state.dueMigrations.has(app.id) ? withDependencies(state.root, app) : [];
+  const starting = below.flatMap((one) => unusableDependency(state, one) ?? []).find((id) => state.deployments.hasApp(id));
+  return stoppedDependency(state, app)?.id ?? unusableDependency(state, app) ?? starting;
+}
+
+function unusableDependency(state: MarathonState, app: App): string | undefined {
   return app.dependencies.find((id) => {
     const dependency = state.root.apps.get(id);
     if (!dependency || app.dependencyOptions?.[id]?.required === false || sized(state, dependency).instances === 0) return false;

@@ -294,6 +294,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   for (const { copy } of prepared.copies) if (!after.apps.has(copy.from.appId)) passOnReplica(turn, copy);
   recordUploadTerms(turn, plan, options.by === "marathon" ? undefined : options.by.uploadChecks);
   saveRoot(turn, after, plan.change, encoded);
+  for (const id of turn.state.dueMigrations) turn.touchedApps.add(id); // The change may start a stopped dependency.
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
   if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed, removal !== undefined);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };

@@ -146,3 +146,8 @@ export function destinationOf({ sets, to }: VolumeOperationRecord): string | und
   const agent = sets[0]?.next?.agent ?? to;
   return agent && machineOf(agent);
 }
+
+/** Whether the new volume has other data than the one that it replaces. */
+export function getsOtherData({ source, uuid }: VolumePart): boolean {
+  return source?.kind !== "copy" || source.uuid !== uuid;
+}

@@ -1,5 +1,6 @@
 /** Relates migrations to the data below them, and to the services that wait for them after that data has been replaced. */
 import type { App } from "../runspec/app/app.ts";
+import { dataOf } from "../runspec/app/data-mounts.ts";
 import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { wantedBy } from "../runspec/dependency-graph.ts";
 import { isWithin } from "../runspec/path-id.ts";
@@ -15,6 +16,16 @@ export function withDependencies(root: Root, migration: App): readonly App[] {
       for (const other of root.groups.has(id) ? appsWithin(root, id) : [root.apps.get(id)])
         if (other && topGroupOf(other.id) === topGroupOf(migration.id)) found.add(other);
   return [...found];
+}
+
+/** Returns an app below a due migration that a user has stopped. An app without data may have no instances by design. */
+export function stoppedDependency({ root, projects, dueMigrations }: MarathonState, migration: App): App | undefined {
+  if (!dueMigrations.has(migration.id)) return undefined;
+  const stopped = withDependencies(root, migration).filter(
+    (app) => app.instances === 0 && app.schedule === undefined && !app.onEveryAgent,
+  );
+  const hasData = (app: App): boolean => dataOf(app).some(({ isWritable }) => isWritable);
+  return stopped.find(hasData) ?? stopped.find(({ id }) => projects.stopped.get(id));
 }
 
 /** Returns the migrations that are one of these apps, or depend on one. */

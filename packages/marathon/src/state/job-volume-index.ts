@@ -28,6 +28,10 @@ export class JobVolumeIndex {
     }
   }
 
+  specOf(id: string): App | undefined {
+    return this.#specs.get(id);
+  }
+
   /** Returns the jobs by ID, each as an app that has the job's path as its ID. The role is chosen only when a run starts. */
   mounting(name: string): ReadonlyMap<string, App> {
     return this.#byName.get(name) ?? new Map<string, App>();

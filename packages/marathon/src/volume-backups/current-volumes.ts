@@ -4,9 +4,9 @@ import type { AgentInfo, Instance } from "../model/instance.ts";
 import { confirmedVolumes } from "../model/reservation.ts";
 import type { BackupSubject } from "../model/volume-backup.ts";
 import { mountsOfHostPath } from "../runspec/app/host-data.ts";
-import { namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { namedMountsOf } from "../runspec/app/named-mounts.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
-import { volumeNamesOfJob } from "../runspec/job/run-spec.ts";
+import { parentId } from "../runspec/path-id.ts";
 import { savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { usersOfVolume } from "../state/volume-users.ts";
@@ -54,8 +54,16 @@ export function backupSettingsOf(
   return users.length === 0 ? undefined : Object.fromEntries(fields);
 }
 
+/** Returns the named volumes that an app, pod or job writes: those of its own project, and the others. */
+export function writtenVolumes(state: MarathonState, id: string): Readonly<Record<"own" | "foreign", readonly string[]>> {
+  const job = state.jobs.jobs.get(jobIdOfApp(id));
+  const spec = state.root.apps.get(id) ?? (job && state.jobs.byVolume.specOf(job.id));
+  const names = [...new Set((spec ? namedMountsOf(spec) : []).flatMap(({ name, isWritable }) => (isWritable ? name : [])))];
+  const isOwn = (name: string): boolean => parentId(name) === parentId(spec?.id ?? id);
+  return { own: names.filter(isOwn), foreign: names.filter((name) => !isOwn(name)) };
+}
+
 /** Returns the targets under which the data of an app, pod, job or named volume is saved. */
-export function targetsOf({ root, jobs }: MarathonState, id: string): readonly string[] {
-  const [app, job] = [root.apps.get(id), jobs.jobs.get(jobIdOfApp(id))];
-  return [...new Set([id, ...(app ? volumeNamesOf(app) : []), ...(job ? volumeNamesOfJob(job) : [])])];
+export function targetsOf(state: MarathonState, id: string): readonly string[] {
+  return [...new Set([id, ...writtenVolumes(state, id).own])];
 }

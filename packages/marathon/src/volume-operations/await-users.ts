@@ -5,7 +5,7 @@ import { counts, type Instance, isHealthy } from "../model/instance.ts";
 import { destinationOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { completionOf, endedOf, hasFailed } from "../state/completions.ts";
-import { awaitedMigration, failedMigrationText } from "../state/due-migrations.ts";
+import { awaitedMigration, failedMigrationText, stoppedDependency } from "../state/due-migrations.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { steadyMs } from "../versions/version-health.ts";
@@ -30,6 +30,11 @@ export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   if (failed) return endOperation(turn, record, "failed", `The data was replaced, but ${failedMigrationText(failed.id)}`);
   const running = due.find(({ id }) => state.instances.tallyOf(id).running > 0);
   if (running) return putMessage(turn, record, `Running the migration ${running.id}`);
+  const [postponed] = due.flatMap((app) => {
+    const stopped = stoppedDependency(state, app);
+    return stopped ? `${app.id} runs when ${stopped.id} is started` : [];
+  });
+  if (postponed !== undefined) return endOperation(turn, record, "done", postponed);
   const users = [...record.stops, ...(record.dependants ?? [])].flatMap((id) => state.root.apps.get(id) ?? []);
   // The restore of other data may take hours, and awaits the app itself.
   const needsOtherData = (app: App): boolean => !record.migrations && !!awaitedMigration(state, app);

@@ -1,6 +1,6 @@
 /** Restored or imported data may have an older schema, so its migrations run again before the services that depend on them. */
 import { decommission } from "../instances/update-instance.ts";
-import type { VolumeOperationRecord } from "../model/volume-operation.ts";
+import { getsOtherData, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasFailed } from "../state/completions.ts";
 import { migrationAmong, migrationsAbove } from "../state/due-migrations.ts";
@@ -14,7 +14,7 @@ type Operation = Pick<VolumeOperationRecord, "kind" | "sets" | "request" | "copi
 /** Returns the migrations that mount the replaced data, or depend on an app that does. */
 export function migrationsOfData(state: MarathonState, { kind, sets, copiedFrom }: Operation): readonly App[] {
   if ((kind !== "restore" && kind !== "import") || copiedFrom) return [];
-  const replaced = sets.filter(({ parts }) => parts.some(({ source, uuid }) => source?.kind !== "copy" || source.uuid !== uuid));
+  const replaced = sets.filter(({ parts }) => parts.some(getsOtherData));
   const users = usersOf(state, replaced).map(({ id }) => id);
   return migrationsAbove(state.root, users);
 }

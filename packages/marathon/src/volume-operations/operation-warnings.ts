@@ -1,10 +1,12 @@
 /** What a user must know before confirming an operation, or after it has succeeded. */
 import { oneLine } from "@mesolite/base";
 import { isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { absoluteId } from "../runspec/path-id.ts";
 import { hostPathsOf, savedHostPaths } from "../state/host-paths.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
 import { releaseOf } from "../versions/release-history.ts";
+import { writtenVolumes } from "../volume-backups/current-volumes.ts";
 import { partitionText, unreachableHome } from "./check-destination.ts";
 import { hasFailedInRelease, migrationsOfData } from "./dependent-migrations.ts";
 import { savingAdvice } from "./select-volumes.ts";
@@ -49,13 +51,17 @@ function schemaWarning(
 }
 
 /** Names the other places in which the volumes' users keep data. */
-export function unsavedWarning(state: MarathonState, { kind, sets, backup }: VolumeOperationRecord): string | undefined {
+export function unsavedWarning(state: MarathonState, { kind, target, sets, backup }: VolumeOperationRecord): string | undefined {
   if (kind !== "backup" && !(kind === "restore" && backup)) return undefined;
+  const foreign = writtenVolumes(state, absoluteId(target))
+    .foreign.filter((name) => !sets.some(({ owner }) => owner === name))
+    .map((name) => `${name} is left out, because it is not in this project. Name it in a ${kind} of its own`);
   const saved = new Set(savedHostPaths(state).map(({ id }) => id));
   const places = hostPathsOf(
     state,
     usersOf(state, sets).map(({ spec }) => spec),
   );
   const paths = new Set(places.flatMap(({ id, path }) => (saved.has(id) ? [] : path)));
-  return paths.size === 0 ? undefined : `The backup does not include ${oneLine([...paths].join(", "), 300)}. ${savingAdvice}`;
+  const unsaved = paths.size === 0 ? [] : `The backup does not include ${oneLine([...paths].join(", "), 300)}. ${savingAdvice}`;
+  return foreign.concat(unsaved).join(". ") || undefined;
 }

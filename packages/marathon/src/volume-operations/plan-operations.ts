@@ -5,13 +5,14 @@ import { isReplacing, machineOf, readsBackup, type VolumeOperationRecord } from 
 import { type Caller, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import { staysWithHostData } from "../runspec/app/host-data.ts";
-import { absoluteId, checkAppId, segmentsOf } from "../runspec/path-id.ts";
+import { absoluteId, checkAppId, parentId, segmentsOf } from "../runspec/path-id.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { upgradeProblem } from "../services/older-machines.ts";
 import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { connectedVolumes } from "../state/volume-users.ts";
 import type { ReadContext } from "../turn.ts";
+import { targetsOf } from "../volume-backups/current-volumes.ts";
 import { repositoryProblem } from "../volume-backups/plan-backup.ts";
 import { destinationProblem, hostDataProblem, newerCopyProblem, partitionProblem } from "./check-destination.ts";
 import { planMigrations } from "./dependent-migrations.ts";
@@ -163,10 +164,23 @@ function requestProblem(request: VolumeOperationRequest): string | undefined {
 function targetOf({ state, request, original }: SourceContext, caller: Caller | undefined): Result<Target, Refusal> {
   const found = selectVolumes(state, request.target, caller ? viewOf(state, caller) : () => true);
   const name = absoluteId(request.target);
-  if (found.ok || !original || name !== request.target || !checkAppId(name).ok || name.length > maxNameLength) return found;
+  if (found.ok) return ownPart(state, request, found.value);
+  if (!original || name !== request.target || !checkAppId(name).ok || name.length > maxNameLength) return found;
   if (state.volumes.named.has(name) || topGroupOf(name) !== topGroupOf(original.set.owner)) return found;
   const set = plannedNamedSet(name, original.set.role);
   return ok({ name, isVolumeId: false, selections: [{ set, parts: set.parts }] });
+}
+
+/** An app or job stands for the volumes that it writes in its own project. A move takes all that it mounts, and any can be read. */
+function ownPart(state: MarathonState, { kind }: VolumeOperationRequest, target: Target): Result<Target, Refusal> {
+  if (kind === "move" || kind === "export" || kind === "download") return ok(target);
+  const own = targetsOf(state, absoluteId(target.name));
+  const selections = target.selections.filter(({ set }) => !set.isNamed || own.includes(set.owner));
+  if (selections.length > 0) return ok({ ...target, selections });
+  const names = target.selections.map(({ set }) => set.owner).join(", ");
+  return conflict(
+    `${target.name} writes to no volume of its own project. If you mean one that it mounts, name the volume itself: ${names}`,
+  );
 }
 
 /** The name of a volume's directory contains the volume's name twice, and a UUID. */
@@ -245,10 +259,28 @@ function planReplacing(
   const to = requested ?? (canStay ? (home ?? (users.length === 0 ? original?.set.current?.agent : undefined)) : successor);
   const replaced = to && to.agentId === home?.agentId ? all.filter(({ parts }) => parts.length > 0) : all;
   const plan = planSources(context, replaced, isAbsent);
-  return plan.ok ? ok({ ...plan.value, to }) : plan;
+  if (!plan.ok) return plan;
+  const borrowed = borrowedFromBackup(state, all, plan.value.sets);
+  if (borrowed === undefined) return ok({ ...plan.value, to });
+  return conflict(
+    `This would also return ${borrowed} to a backup, because it is lost too, but that volume belongs to another project. First run \`mesolite volumes restore ${borrowed}\`, which restores the volumes that must stay with it`,
+  );
 }
 
-/** A backup includes the connected volumes, so that they can be restored to the same moment. */
+/** Returns a volume that other projects use, and that a restore would replace although its own project lends them nothing. */
+function borrowedFromBackup(state: MarathonState, all: readonly Selection[], sets: readonly VolumeSet[]): string | undefined {
+  const project = projectOf(all);
+  const isShared = (set: VolumeSet): boolean => usersOf(state, [set]).some(({ spec }) => parentId(spec.id) !== project);
+  const shared = sets.filter((set) => set.isNamed && set.parts[0]?.source?.kind === "restore" && isShared(set));
+  if (shared.some(({ owner }) => parentId(owner) === project)) return undefined;
+  return shared.find((set) => usersOf(state, [set]).some(({ spec }) => parentId(spec.id) === project))?.owner;
+}
+
+function projectOf(all: readonly Selection[]): string {
+  return parentId(all.find(({ parts }) => parts.length > 0)?.set.owner ?? "/");
+}
+
+/** A backup includes the connected volumes of the same project, so that they can be restored to the same moment. */
 function planReading({ state, request, canRead }: SourceContext, all: readonly Selection[]): Result<Plan, Refusal> {
   const isBackup = request.kind === "backup";
   const problem = isBackup ? repositoryProblem(state) : undefined;
@@ -259,7 +291,8 @@ function planReading({ state, request, canRead }: SourceContext, all: readonly S
     const { set, part, isSelected } = member;
     const reason = set.current?.agent.agentId === agentId ? unreadableBecause(state, member) : "it is not with the other volumes";
     if (isSelected && reason !== undefined) return conflict(`Cannot read ${volumeText(member)}, because ${reason}`);
-    const isWanted = isBackup && canRead(set.owner) && !isUnsaved(state, member) && !isBeingCreated(state, set);
+    const isOwn = parentId(set.owner) === projectOf(all) && canRead(set.owner);
+    const isWanted = isBackup && isOwn && !isUnsaved(state, member) && !isBeingCreated(state, set);
     if (isSelected || (isWanted && reason === undefined)) included.add(part);
   }
   const sets = all.map(({ set }) => ({ ...set, parts: set.parts.filter((part) => included.has(part)) }));
