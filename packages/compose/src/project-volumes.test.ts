@@ -28,6 +28,17 @@ function on(text: string, { apps = [], volumes = [], images = {}, isOlderRelease
 const found = (...volumes: string[]): ImageInspection => ({ state: "found", image: { id: "i", volumes, ports: [] } });
 const failed: ImageInspection = { state: "failed", message: "no route to the registry" };
 
+test.each([
+  ["{ type: bind, source: /nas, target: /a, bind: { create_host_path: false } }", false],
+  ["{ type: bind, source: /nas, target: /a, bind: { create_host_path: true } }", undefined],
+  ['"/nas:/a"', undefined],
+  ['"nas:/a"', false],
+])("the host path of %s has createHostPath %s", (mount, createHostPath) => {
+  const declared = "volumes: { nas: { driver_opts: { type: none, o: bind, device: /nas } } }";
+  const { volumes } = on(`services: { a: { image: a, volumes: [${mount}] } }\n${declared}`);
+  expect(volumes).toEqual([[{ containerPath: "/a", hostPath: "/nas", mode: "RW", createHostPath }]]);
+});
+
 describe("a top-level volume", () => {
   const two = (declaration: string): string =>
     `services: { a: { image: a, scale: 2, volumes: [d:/a] }, b: { image: b, volumes: ["d:/b:ro,nocopy"] } }\nvolumes: { d: ${declaration} }`;

@@ -94,7 +94,7 @@ describe.each([
     c.advance(30_000);
     expect(hosts(c)).toBe("0");
     end(c);
-    expect(hosts(c)).toBe(fields === plain ? "2" : "0");
+    expect(hosts(c)).toBe("0");
   });
 
   it("moves it with consent", () => {
@@ -120,6 +120,82 @@ describe.each([
     send(c, "DELETE", drain);
     expect(hosts(c)).toBe("0");
   });
+});
+
+describe("an app outside Compose with host data", () => {
+  it("stays on its machine across exits, restarts and updates, and starts its replacement first", () => {
+    const c = clusterWith(plain);
+    end(c);
+    c.afterEach = () => expect(c.running().length).toBeGreaterThan(0);
+    send(c, "POST", `${app}/restart`);
+    c.restart();
+    send(c, "PUT", app, { cmd: "sleep 2" });
+    expect([...c.tasks.values()].map(({ agent }) => agent.id)).toEqual(Array(4).fill("agent-0"));
+    const { hostData } = c.http("GET", `${app}/explain`).json;
+    expect(hostData).toMatchObject({ isCompose: false, text: expect.stringMatching(/stays on host-0.*MESOLITE_PORTABLE_PATHS/) });
+  });
+
+  it.each([
+    ["CPUs", { cpus: 3 }],
+    ["a full machine", { cpus: 4, mem: 4096 }],
+    ["a fixed port", { requirePorts: true, portDefinitions: [{ port: 31_100 }], networks: [{ mode: "host" }] }],
+  ])("stops first where two instances do not fit, because of %s", (_, fields) => {
+    const c = clusterWith({ ...plain, ...unique, ...fields }, 2);
+    c.afterEach = () => expect(c.running().length).toBeGreaterThan(0);
+    const [plan] = c.http("PUT", `${app}?dryRun=true`, { cmd: "sleep 2" }).json.apps;
+    expect([plan.stopsFirst, plan.waiting, plan.outage]).toEqual([true, 0, undefined]);
+    send(c, "PUT", app, { cmd: "sleep 2" });
+    c.advance(30_000);
+    expect([hosts(c), c.tasks.size, c.http("GET", "/v2/deployments").json]).toEqual(["01", 4, []]);
+  });
+
+  it.each([
+    ["could not run in its place", { cpus: 100 }],
+    ["keeps failing", { cmd: "broken", backoffSeconds: 60 }],
+  ])("keeps its instance while the new version %s", (_, change) => {
+    const c = clusterWith(plain);
+    const before = c.running();
+    c.outcome = () => ["TASK_FAILED"];
+    send(c, "PUT", app, change);
+    c.advance(200_000);
+    expect(c.running()).toEqual(before);
+  });
+
+  it("waits for a lost machine, and is scaled up anywhere", () => {
+    const c = clusterWith(plain);
+    loseMachine(c);
+    expect([hosts(c), c.http("GET", `${app}/explain`).json.causes[0].kind]).toEqual(["", "waitsForHostData"]);
+    c.away.clear();
+    send(c, "PUT", `${app}?force=true`, { instances: 3 });
+    expect(hosts(c)).toBe("012");
+  });
+
+  it.each([
+    [false, "0"],
+    [true, "2"],
+  ])("returns to its data after a removal, unless the machine is lost (%s)", (isLost, host) => {
+    const c = clusterWith(plain);
+    send(c, "DELETE", app);
+    if (isLost) c.away.add("agent-0");
+    c.restart();
+    c.advance(1_000);
+    send(c, "POST", "/v2/apps", sleepApp(id, 1, plain));
+    expect(hosts(c)).toBe(host);
+  });
+
+  it("is not held by its logs", () => {
+    const c = clusterWith(docker([{ hostPath: "/var/log/shop" }]));
+    loseMachine(c);
+    expect(hosts(c)).toBe("2");
+  });
+});
+
+it("a host path that must exist is marked for the agent, and restarts nothing", () => {
+  const c = clusterWith(service);
+  send(c, "PUT", app, docker([{ hostPath: "/srv/a", createHostPath: false }]));
+  expect(c.tasks.size).toBe(1);
+  end(c);
+  expect(c.running()[0].info.container.volumes).toMatchObject([{ host_path: "/srv/a", must_exist: true }]);
 });
 
 describe("a Compose service with host data", () => {

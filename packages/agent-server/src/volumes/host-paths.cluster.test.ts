@@ -51,6 +51,15 @@ describe.skipIf(process.getuid?.() !== 0)("a host path", () => {
     expect(await launch()).toEqual({ kind: "started" });
   });
 
+  test.each([true, false])("that must exist is not created (read-only: %s)", async (readOnly) => {
+    const { dir, sh, containers } = machine(":");
+    const launch = () =>
+      containers.launch({ containerId: "c", volumes: [{ hostPath: `${dir}/data`, readOnly, mustExist: true }] }, 1);
+    expect(await launch()).toMatchObject({ kind: "failed", message: expect.stringContaining(`${dir}/data does not exist`) });
+    sh("mkdir data");
+    expect(await launch()).toEqual({ kind: "started" });
+  });
+
   test("that is a mount point is filled only if it is empty, and is not used before that has finished", async () => {
     const { sh, restore, launch, hasData } = machine("mkdir data; mount -t tmpfs -o size=1m disk data; touch data/file");
     await expect(restore(false)).rejects.toThrow("is a mount point");
