@@ -98,11 +98,16 @@ const volume = object(
       "The path on the agent to mount. To mount a persistent volume of this app instead, specify that volume's `containerPath`.",
     ).optional(),
     mode: enumOf(["RO", "RW"], "Read-only or read-write. A persistent volume must be `RW`.", anyCase).optional("`RW`"),
+    createHostPath: boolean(
+      "With `false`, a task starts only where its absolute `hostPath` exists. Otherwise, Docker creates a missing one. Mesolite only.",
+    ).optional("`true`"),
     persistent: persistentVolume.optional(),
     named: namedVolume.optional(),
     files: uploadedFiles.optional(),
     backup: volumeBackup
-      .describe("Includes a writable `hostPath` in the backups, and keeps the app on its machine. Mesolite only.")
+      .describe(
+        "Includes a writable `hostPath` in the backups, and keeps the instances of the app on one machine. Mesolite only.",
+      )
       .optional(),
     external: object(
       {

@@ -42,7 +42,7 @@ export const tooLarge = {
 export const hostData = {
   paths: array(string(), "The writable host paths and local Docker volumes."),
   hosts: array(string(), "Up to ten of the machines that have the data."),
-  isCompose: boolean("Whether the app is a Compose service, which stays with its data also outside drains."),
+  isCompose: boolean("Whether the app is a Compose service."),
 };
 
 export const statusMessage = string("The message of the task's status update.");

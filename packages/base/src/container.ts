@@ -153,6 +153,8 @@ export interface ContainerVolume {
   /** Uploaded files. They are placed in `persistentRoot` if that is set, and otherwise in a copy for this container. */
   readonly files?: UploadSource;
   readonly hostPath?: string;
+  /** The launch fails if the host path is missing. */
+  readonly mustExist?: boolean;
   /** The host path is a directory that several containers share. The first container creates it. */
   readonly isShared?: boolean;
   /** Whether the host path holds data that outlives tasks. If such a path is missing, the container must not start. */

@@ -66,7 +66,9 @@ export class LocalPaths {
   }
 
   /** @throws InvalidValue */
-  mountOf({ source, target: containerPath, isReadOnly }: Mount): PathMount | undefined {
+  mountOf({ node, source, target: containerPath, isReadOnly, mustExist }: Mount): PathMount | undefined {
+    if (mustExist && !this.#local.typeOf(this.#absolute(source)))
+      throw new InvalidValue(node, `${source} does not exist on this computer, and create_host_path is false`);
     const root = this.#roots.get(source);
     if (!root) return undefined;
     const { key, volume } = root;

@@ -31,6 +31,8 @@ export interface Mount {
   readonly isReadOnly: boolean;
   readonly isNoCopy?: boolean | undefined;
   readonly subpath?: string | undefined;
+  /** `create_host_path: false` */
+  readonly mustExist?: boolean | undefined;
   /** The backup settings of a path on the agent. */
   readonly backup?: unknown;
   readonly tmpfsOptions?: string | undefined;
@@ -134,7 +136,9 @@ function withSource(mount: Mount, appId: string, project: Project): Mount {
       : source;
   if (!source.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, local ?? source, project) };
   const backup = mount.backup ?? optionalField(field(declaration, "x-mesolite"), "backup", jsonOf);
-  if (local === undefined || !project.localFiles) return { ...mount, type: "bind", source, backup };
+  if (local === undefined || !project.localFiles)
+    // Docker never creates the device of a volume.
+    return { ...mount, type: "bind", source, backup, mustExist: device ? true : mount.mustExist };
   // Earlier releases mounted that path of the agent, and the data is there.
   const deployed = project.cluster?.apps
     .get(appId)
@@ -220,6 +224,7 @@ function longSyntax(node: Node, { problems }: Project): Mount {
     target: textOf(requiredField(node, "target")),
     isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
     isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
+    mustExist: optionalField(field(node, "bind"), "create_host_path", booleanOf) === false,
     subpath,
     backup: optionalField(field(node, "x-mesolite"), "backup", jsonOf),
     tmpfsOptions: [

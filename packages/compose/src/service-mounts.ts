@@ -209,6 +209,7 @@ export function serviceMountsOf(
         containerPath,
         hostPath: source,
         mode,
+        ...(mount.mustExist && { createHostPath: false }),
         ...(mount.backup !== undefined && mode === "RW" && { backup: mount.backup }),
       });
     } else if (type === "shared")

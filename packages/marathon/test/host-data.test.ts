@@ -164,7 +164,8 @@ describe("an app outside Compose with host data", () => {
   it("waits for a lost machine, and is scaled up anywhere", () => {
     const c = clusterWith(plain);
     loseMachine(c);
-    expect([hosts(c), c.http("GET", `${app}/explain`).json.causes[0].kind]).toEqual(["", "waitsForHostData"]);
+    expect(hosts(c)).toBe("");
+    expect(c.http("GET", `${app}/explain`).json.causes).toContainEqual(expect.objectContaining({ kind: "waitsForHostData" }));
     c.away.clear();
     send(c, "PUT", `${app}?force=true`, { instances: 3 });
     expect(hosts(c)).toBe("012");

@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { createHash } from "node:crypto";
-import type { HostPathQuery } from "@mesolite/base";
+import type { ContainerVolume, HostPathQuery } from "@mesolite/base";
 import { mountPointOf } from "../work-dir/remove-sandbox.ts";
 import { TransferError } from "./transfer-context.ts";
 import { isEmptyVolume } from "./volume-scripts.ts";
@@ -31,6 +31,11 @@ export function hostPathProblem(workDir: string, path: string): string | undefin
   return marker === undefined
     ? unmountedDisk(path)
     : `The restore of ${path} has not finished. Restore it again, or delete ${marker} to use it as it is`;
+}
+
+export function missingHostPath({ hostPath = "", mustExist }: ContainerVolume): string | undefined {
+  if (!mustExist || existsSync(hostPath)) return undefined;
+  return `The host path ${hostPath} does not exist on ${hostname()}, and the definition does not let Docker create it. Mount its disk, or create it`;
 }
 
 /** A machine boots without an optional disk or a network file system, and the data would then land below its mount point. */

@@ -15,7 +15,7 @@ import { type ContainerSpec, type VolumeLocation, volumesOf } from "@mesolite/ba
 import type { Containerizer, LaunchOutcome } from "@mesolite/containers";
 import { replaceFile } from "@mesolite/runtime/replace-file";
 import type { ExtraDisks } from "./extra-disks.ts";
-import { hostPathProblem, isBelow, requirePlainDirectory } from "./host-paths.ts";
+import { hostPathProblem, isBelow, missingHostPath, requirePlainDirectory } from "./host-paths.ts";
 import { type LocalVolume, TransferError, type VolumeUser } from "./transfer-context.ts";
 import { isEmptyVolume } from "./volume-scripts.ts";
 
@@ -198,6 +198,7 @@ export class VolumeGuard {
       const [problem] = [
         ...volumes.flatMap((volume) => this.diskProblem(volume) ?? []),
         ...hostMountsOf(spec).flatMap((path) => hostPathProblem(this.#workDir, path) ?? []),
+        ...volumesOf(spec).flatMap((volume) => missingHostPath(volume) ?? []),
       ];
       if (problem !== undefined) return failedLaunch(problem);
       const markers = volumes.map((volume) => this.stateDir(volume));

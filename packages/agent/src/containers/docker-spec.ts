@@ -172,7 +172,7 @@ function containerVolume(
     return err(`Volume ${volume.container_path}: host path and container path cannot both be relative`);
   }
   if (hostPath.split("/").includes("..")) return err(`Volume ${volume.container_path}: the host path must not contain '..'`);
-  return ok({ ...base, hostPath });
+  return ok({ ...base, hostPath, ...(absolute && volume.must_exist && { mustExist: true }) });
 }
 
 /** Mounts a persistent volume, or a directory in it, at another path. */

@@ -137,6 +137,12 @@ test.each([
   expect([lines[0], problems]).toEqual([line, expect.stringMatching(problem)]);
 });
 
+test("rejects a missing local path that Compose may not create", () => {
+  const mount = (source) => ({ type: "bind", source, target: "/a", bind: { create_host_path: false } });
+  expect(convert({ web: [mount("./nas")] }, files).problems).toContain("./nas does not exist on this computer");
+  expect(convert({ web: [mount("./site")] }, files).problems).not.toContain("does not exist");
+});
+
 test("treats only paths from variables as local, and keeps the mounts of an earlier release", () => {
   const services = { web: ["${PWD}/conf:/a:ro", "~/x:/b:ro", "ROOT/site:/c:ro", "bound:/d"] };
   const top = { volumes: { bound: { driver_opts: { type: "none", o: "bind", device: "./data" } } } };

@@ -110,7 +110,7 @@ function* planResponse(
     const victims = shown && outcome ? plannedPreemptions(now.state, shown.stage, outcome.preempting, canView) : [];
     const preempts = victims.length > 0 ? victims : undefined;
     const differences = masked(reviewed, app.id, app.differences).map((one) => withMountPath(one, update.after.apps.get(app.id)));
-    plans.push({ ...app, differences, ...start, ...found, outage, preempts });
+    plans.push({ ...app, stopsFirst: app.stopsFirst ?? outcome?.stopsFirst, differences, ...start, ...found, outage, preempts });
     texts.push(JSON.stringify(plans.at(-1)));
     yield 0.1;
   }

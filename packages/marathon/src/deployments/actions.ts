@@ -30,6 +30,7 @@ import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
 import { awaitsSidecars, followsOwner, updateSidecar } from "./follow-owner.ts";
+import { makeRoom } from "./make-room.ts";
 import { runMigration, skipMigration, stopUnwanted } from "./run-migration.ts";
 
 /**
@@ -252,6 +253,14 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   const wanted = stable ? canaries : Math.min(app.instances, Math.max(canaries, fresh.length, app.instances - old.length));
   const oldHealthy = old.filter(isFit).length;
   const [healthyStay, stay] = [Math.min(oldHealthy, app.instances - wanted), app.instances - wanted];
+  const newReady = fresh.filter(
+    (instance) =>
+      isFit(instance) &&
+      !turn.state.kills.draining.has(instance.id) &&
+      isReady(turn.state, app, instance) &&
+      !lacksSidecars(turn.state, app, instance, turn.nowMs) &&
+      isProven(turn, app, instance, old.length > 0),
+  ).length;
   const moves = replaceMoves(
     {
       wanted,
@@ -259,14 +268,7 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
       oldUnhealthy: Math.max(0, old.length - oldHealthy - (stay - healthyStay)),
       oldDying: instances.filter((instance) => !counts(instance) && !isUnreachable(instance)).length,
       newTotal: fresh.length,
-      newReady: fresh.filter(
-        (instance) =>
-          isFit(instance) &&
-          !turn.state.kills.draining.has(instance.id) &&
-          isReady(turn.state, app, instance) &&
-          !lacksSidecars(turn.state, app, instance, turn.nowMs) &&
-          isProven(turn, app, instance, old.length > 0),
-      ).length,
+      newReady,
       staying: { healthy: healthyStay, unhealthy: stay - healthyStay },
     },
     strategyOf(app),
@@ -286,6 +288,8 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   retireInstances(turn, app.id, order.filter((instance) => !isFit(instance) && canKill(instance)).slice(0, moves.killUnhealthy));
   retireInstances(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
   scheduleInstances(turn, app, moves.start);
+  // An old instance that is missing has already made room for one replacement.
+  if (old.length + newReady >= app.instances) makeRoom(turn, app, newReady === fresh.filter(hasLiveTask).length);
   if (stable) fillWithStable(turn, app, stable, stay);
   return moves.isDone;
 }

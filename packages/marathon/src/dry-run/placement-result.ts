@@ -23,6 +23,8 @@ export interface PlacementResult {
   readonly atHome: Omit<WaitsForData, "kind">[];
   /** The old instances that are stopped in order to be replaced. */
   readonly stopped: Instance[];
+  /** Set if one of them stops before its replacement starts, although the upgrade strategy does not ask for that. */
+  stopsFirst?: true;
   /** The placed instances for which the master would make room. */
   readonly preempting: PredictedLaunch[];
   /** Set if quota, a named volume or a missing secret blocks the launch, regardless of the agents. */

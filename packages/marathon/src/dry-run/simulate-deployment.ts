@@ -5,6 +5,7 @@
  */
 import type { PredictedLaunch } from "@mesolite/api";
 import { spreadsByDefault } from "../matching/even-choice.ts";
+import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
 import { replaceMoves, strategyOf } from "../model/replace.ts";
@@ -94,6 +95,7 @@ export function* simulateDeployment(
     for (let hasProgress = true; hasProgress;) {
       hasProgress = false;
       for (const simulated of apps) if (yield* advance(cluster, simulated)) hasProgress = true;
+      for (const simulated of hasProgress ? [] : apps) if (makeRoom(now, cluster, simulated)) hasProgress = true;
       for (const { app, outcome } of hasProgress ? [] : apps)
         if (yield* cluster.preemptFor(outcome, launches.get(app.id))) hasProgress = true;
     }
@@ -151,6 +153,19 @@ function* advance(cluster: SimulatedCluster, simulated: SimulatedApp): Sliced<bo
   yield* cluster.launch(outcome);
   if (outcome.waiting > 0) simulated.triedAt = cluster.freed;
   return start + stop > 0 || outcome.waiting < before;
+}
+
+/** As in `deployments/make-room.ts`, stops an instance on a machine to which its replacement is pinned. */
+function makeRoom({ state }: ReadContext, cluster: SimulatedCluster, { app, outcome, old }: SimulatedApp): boolean {
+  if (outcome.waiting === 0 || outcome.lack || old.length + outcome.placed.length < app.instances) return false;
+  const hosts = state.hostPins.has(app.id) && !isResident(app) ? requiredHostsOf(state, app) : undefined;
+  const index = old.findIndex(({ agent }) => hosts?.some((host) => isSameMachine(host, agent)));
+  const [instance] = index < 0 ? [] : old.splice(index, 1);
+  if (!instance) return false;
+  outcome.stopped.push(instance);
+  outcome.stopsFirst = true;
+  cluster.end(instance);
+  return true;
 }
 
 function movesOf({ app, outcome, old, isRestart }: SimulatedApp): { readonly start: number; readonly stop: number } {

@@ -1,9 +1,8 @@
 /** Explains why an app stays on, or waits for, the machines that have its host data. */
-import { labelOf } from "@mesolite/base";
+import { isComposeService, labelOf } from "@mesolite/base";
 import { requiredHostsOf } from "../matching/pinned-hosts.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
-import { staysWithHostData } from "../runspec/app/host-data.ts";
 import type { PinnedHost } from "../state/host-pins.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { missingHostData, missingHostDataText } from "../volumes/missing-host-data.ts";
@@ -34,7 +33,7 @@ export function describeHostData(state: MarathonState, app: App): (HostData & { 
 /** Returns a cause if the instances that wait for offers can use only those of certain machines. */
 export function hostDataCauses(state: MarathonState, app: App): WaitsForHostData[] {
   const missing = missingHostData(state, app);
-  if (missing) return [{ kind: "waitsForHostData", why: "missing", ...missing, isCompose: staysWithHostData(app) }];
+  if (missing) return [{ kind: "waitsForHostData", why: "missing", ...missing, isCompose: isComposeService(app) }];
   const hosts = state.instances.unboundOf(app.id).length > 0 ? requiredHostsOf(state, app) : undefined;
   if (!hosts) return [];
   const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])];
@@ -57,7 +56,7 @@ export function hostDataWaitText(cause: WaitsForHostData): string {
 
 function factsOf(app: App, hosts: readonly PinnedHost[]): HostData {
   const names = hosts.slice(0, maxHosts).map(({ host }) => host);
-  return { paths: mobilityOf(app).hostData, hosts: names, isCompose: staysWithHostData(app) };
+  return { paths: mobilityOf(app).hostData, hosts: names, isCompose: isComposeService(app) };
 }
 
 function releaseText({ paths, hosts: [host], isCompose }: HostData): string {

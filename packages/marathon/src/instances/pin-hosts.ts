@@ -1,18 +1,19 @@
 /**
- * Records the machines on which an app has host data. A Compose service is always pinned. Any other app is pinned only while one of
- * its machines is held, which is from the start of a drain until its instances have returned.
+ * Records the machines on which an app has host data. An app that does not always stay with it is pinned only while one of its
+ * machines is held, which is from the start of a drain until its instances have returned.
  */
 import { fairSurplus, isSameJson } from "@mesolite/base";
 import { allowsHost, countByMachine, isSameMachine, type Machine, occupiesHost } from "../matching/pinned-hosts.ts";
 import { hasLiveTask, type Instance, isNew, isUnreachable } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hostDataOf, sharesHostData, staysWithHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes, topGroupOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
 import { type HostPin, overlaps, type PinnedHost, pinsSharing } from "../state/host-pins.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
+import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -34,7 +35,7 @@ export function pinHosts(turn: Turn, appId: string, isLaunch = false): void {
   // The deployment that has removed the host paths can still be rolled back.
   if (stored?.paths.length && paths.length === 0) return isDeploying ? undefined : putPin(turn, appId, undefined);
 
-  const pin = stored?.removedAtMs === undefined || (isPermanent && overlaps(stored.paths, paths)) ? stored : undefined;
+  const pin = stored?.removedAtMs === undefined ? stored : isPermanent ? resumedPin(state, app, stored) : undefined;
   const all = state.instances.ofApp(appId).filter(({ agent }) => agent && !state.evacuations.get(agent.agentId)?.leaveData);
   const live = all.filter((one) => occupiesHost(one) && !isUnreachable(one) && !isBeingKilled(state.kills, one));
   const [liveOn, holdingOn] = [countByMachine(live), countByMachine(holding)];
@@ -53,6 +54,15 @@ export function pinHosts(turn: Turn, appId: string, isLaunch = false): void {
     });
   const isNeeded = isPermanent ? pin !== undefined || hosts.length > 0 : hosts.some(({ isHeld }) => isHeld);
   putPin(turn, appId, isNeeded ? { appId, paths, hosts } : undefined);
+}
+
+/** Returns what applies of a removed app's pin. The clients of Apache Marathon delete and create an app to get away from a machine. */
+function resumedPin({ agents, missing, volumes }: MarathonState, app: App, pin: HostPin): HostPin | undefined {
+  if (!overlaps(pin.paths, hostDataOf(app))) return undefined;
+  if (sharesHostData(app) || !volumes.hasPolled) return pin;
+  const isPresent = ({ host }: PinnedHost): boolean =>
+    agentsOnHost(agents, host).some(({ agentId }) => !missing.sinceMs.has(agentId));
+  return { ...pin, hosts: pin.hosts.filter(isPresent) };
 }
 
 /** Called for each launch, because the next instance may be matched in the same step. */

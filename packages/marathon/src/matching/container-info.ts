@@ -121,7 +121,8 @@ function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume
   if (volume.external) return wireExternal(volume);
   const mount = { mode: volume.mode ?? "RW", container_path: volume.containerPath };
   if (volume.files) return { ...mount, source: uploadSource };
-  if (!volume.named) return { ...mount, host_path: volume.hostPath };
+  if (!volume.named)
+    return { ...mount, host_path: volume.hostPath, ...(volume.createHostPath === false && { must_exist: true }) };
   // Without an image, a mount is a link, which has no mode. The mode of the volume among the task's resources applies.
   return namedMount(id, volume.named, container?.docker ? mount : { ...mount, mode: "RW" }, false);
 }

@@ -3,7 +3,7 @@ import { type AgentInfo, counts, hasLiveTask, type Instance, isNew } from "../mo
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
-import { hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hostDataOf, sharesHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import {
   appliesTo,
@@ -55,7 +55,7 @@ export function requiredHostsOf(state: PinState, app: App): readonly PinnedHost[
     if ((missing -= vacancies) <= 0) return vacant;
   }
   // The app has been scaled up. The replicas of a service share their data, unless the definition separates them.
-  if (!staysWithHostData(app)) return undefined;
+  if (!sharesHostData(app)) return undefined;
   const unused = hosts.filter((host) => countOn(host) === 0);
   return unused.length > 0 ? unused : separatesInstances(app) ? undefined : hosts;
 }
@@ -89,7 +89,7 @@ export function allowsHost({ constraints }: App, { host }: Machine): boolean {
 
 /** A new or renamed service starts where another service of its project has the same data, unless something else places it. */
 function inheritedHosts(pins: HostPins, app: App): readonly PinnedHost[] | undefined {
-  if (!staysWithHostData(app) || app.constraints.some(([, operator]) => operator !== "UNIQUE")) return undefined;
+  if (!sharesHostData(app) || app.constraints.some(([, operator]) => operator !== "UNIQUE")) return undefined;
   if (pins.has(app.id) && hasNamedVolumes(app)) return undefined;
   const sharing = pinsSharing(pins, app.id, hostDataOf(app)).filter(({ hosts }) => hosts.length > 0);
   const usedUntilMs = ({ removedAtMs }: HostPin): number => removedAtMs ?? Number.MAX_SAFE_INTEGER;

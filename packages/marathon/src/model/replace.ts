@@ -2,7 +2,7 @@
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
-import { staysWithHostData } from "../runspec/app/host-data.ts";
+import { sharesHostData } from "../runspec/app/host-data.ts";
 import { writesNamedVolume } from "../runspec/app/named-mounts.ts";
 import type { Instance } from "./instance.ts";
 import { directExposuresOf } from "../runspec/service/direct-ports.ts";
@@ -71,7 +71,7 @@ export function strategyOf(app: Sizes): Strategy {
   // As with Docker Compose, two versions of a service do not write to the same directory, unless the service has its own strategy.
   const { minimumHealthCapacity, maximumOverCapacity, canary } = upgradeStrategy;
   const isDefault = minimumHealthCapacity === 1 && maximumOverCapacity === 1 && !canary;
-  if ((isDefault || maximumOverCapacity === 0) && staysWithHostData(app))
+  if ((isDefault || maximumOverCapacity === 0) && sharesHostData(app))
     return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
   return isResident(app) || writesNamedVolume(app) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
 }

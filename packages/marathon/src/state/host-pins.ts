@@ -1,5 +1,5 @@
 import type { App } from "../runspec/app/app.ts";
-import { hostDataOf, isWithin, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hostDataOf, isWithin, sharesHostData, staysWithHostData } from "../runspec/app/host-data.ts";
 import { parentId } from "../runspec/path-id.ts";
 
 /** The stored record of the machines on which an app has host data. */
@@ -40,7 +40,7 @@ export function hostsWithPath(pins: HostPins, app: App, path: string): readonly 
   const id = app.runOf ?? app.id;
   const own = pins.get(id);
   const found =
-    own?.paths.includes(path) && appliesTo(own, app) ? [own] : staysWithHostData(app) ? pinsSharing(pins, id, [path]) : [];
+    own?.paths.includes(path) && appliesTo(own, app) ? [own] : sharesHostData(app) ? pinsSharing(pins, id, [path]) : [];
   return found.flatMap(({ paths, hosts }) => (paths.includes(path) ? hosts : []));
 }
 

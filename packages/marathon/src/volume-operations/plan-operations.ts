@@ -1,7 +1,7 @@
 import type { VolumeOperationRequest } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { AgentInfo } from "../model/instance.ts";
-import { isReplacing, machineOf, readsBackup, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { isReplacing, machineOf, readsBackup, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import { type Caller, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import { staysWithHostData } from "../runspec/app/host-data.ts";

@@ -1,4 +1,3 @@
-import { isComposeService } from "@mesolite/base";
 import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
@@ -9,8 +8,7 @@ type HostDataView = Pick<MarathonState, "root" | "instances" | "evacuations" | "
 export const hostDataRoot = "/srv/data";
 
 /**
- * Checks that the only instance of an app with a writable host path is not launched on another machine without consent: never if it
- * is a Compose service, and otherwise not after a drain has stopped it.
+ * Checks that the only instance of an app with a writable host path is not launched on another machine without consent.
  */
 export class KeptHostData {
   /** The machine on which each app must run next. */
@@ -32,17 +30,13 @@ export class KeptHostData {
         this.#homes.delete(app.id);
         continue;
       }
-      const isService = isComposeService(app);
       for (const { id, agent, task, condition, goal } of instances.ofApp(app.id)) {
         if (!agent || !task || goal !== "Running") continue;
         const home = this.#homes.get(app.id);
         const evacuation = evacuations.get(agent.agentId);
-        if (condition === "Provisioned" && !known.has(task.id)) {
-          if (home && home.host !== agent.host)
-            throw new Violation("hostData", `${task.id} was launched on ${agent.host}, but its data is on ${home.host}`);
-          if (!isService) this.#homes.delete(app.id);
-        }
-        const hasWritten = isService ? condition === "Running" && !isKilled(id) : evacuation && condition === "Killed";
+        if (condition === "Provisioned" && !known.has(task.id) && home && home.host !== agent.host)
+          throw new Violation("hostData", `${task.id} was launched on ${agent.host}, but its data is on ${home.host}`);
+        const hasWritten = condition === "Running" && !isKilled(id);
         if (hasWritten && !evacuation?.leaveData && instances.countOf(app.id) === 1) this.#homes.set(app.id, agent);
       }
     }

@@ -220,9 +220,11 @@ export interface Volume {
   readonly image?: Image | undefined;
   readonly source?: Volume_Source | undefined;
   readonly secret_file?: Volume_SecretFile | undefined;
+  readonly must_exist?: boolean | undefined;
 }
 
 export function writeVolume(w: Writer, m: Volume): void {
+  if (m.must_exist !== undefined) w.bool(8008, m.must_exist);
   if (m.secret_file !== undefined) { const at = w.open(); writeVolume_SecretFile(w, m.secret_file); w.close(8002, at); }
   if (m.source !== undefined) { const at = w.open(); writeVolume_Source(w, m.source); w.close(42, at); }
   if (m.image !== undefined) { const at = w.open(); writeImage(w, m.image); w.close(34, at); }
@@ -268,6 +270,9 @@ export function readVolume(r: Reader, into?: Volume): Volume {
         r.close(outer);
         break;
       }
+      case 8008:
+        m.must_exist = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -292,6 +297,9 @@ export function textVolume(m: Volume): string {
   if (m.secret_file !== undefined) {
     text += ',"secret_file":' + textVolume_SecretFile(m.secret_file);
   }
+  if (m.must_exist !== undefined) {
+    text += ',"must_exist":' + jsonPlain(m.must_exist);
+  }
   return `${text}}`;
 }
 
@@ -302,6 +310,7 @@ export const Volume: MessageCodec<Volume> = /* @__PURE__ */ messageCodec<Volume>
   ["image", 4, "optional", "message", () => Image],
   ["source", 5, "optional", "message", () => Volume_Source],
   ["secret_file", 1000, "optional", "message", () => Volume_SecretFile],
+  ["must_exist", 1001, "optional", "bool"],
 ]);
 
 /** mesos.v1.Volume.SecretFile */

@@ -32,8 +32,14 @@ export function hostDataOf(app: Mounts): readonly string[] {
   return data;
 }
 
-/** Whether the app always returns to its host data, as Docker users expect. Other apps do so only after a drain. */
+/** Whether the app always returns to its host data. Outside Compose, logs and caches hold an app only during a drain. */
 export function staysWithHostData(app: Mounts): boolean {
+  const isDisposable = (path: string): boolean => isWithin(path, "/var/log") || isWithin(path, "/var/cache");
+  return sharesHostData(app) || (!app.onEveryAgent && !hostDataOf(app).every(isDisposable));
+}
+
+/** Whether the app's replicas, and the apps of its group with the same path, use one copy of the data, as Docker users expect. */
+export function sharesHostData(app: Mounts): boolean {
   return (isComposeService(app) || savesHostData(app)) && !app.onEveryAgent && hostDataOf(app).length > 0;
 }
 

@@ -16,7 +16,7 @@ export function isSameConfig(a: App, b: App): boolean {
   return a.pod === b.pod && runsSameTasks(appFields, appWithoutLiveSettings(a), appWithoutLiveSettings(b));
 }
 
-/** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling, and the traffic and backup settings. */
+/** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling, and the settings of traffic, backups and host paths. */
 export function hasSameLiveSettings(a: App, b: App): boolean {
   return isSameJson(liveSettingsOf(a), liveSettingsOf(b));
 }
@@ -31,6 +31,7 @@ function liveSettingsOf(app: App): readonly unknown[] {
     app.upgradeStrategy.canary?.weight,
     clusterPorts,
     backupsOf(app),
+    app.container?.volumes.map(({ createHostPath = true }) => createHostPath),
   ];
 }
 
@@ -58,7 +59,7 @@ function appWithoutLiveSettings(app: App): App {
     portDefinitions: portDefinitions?.map(withoutClusterPort),
     container: container && {
       ...container,
-      volumes: container.volumes.map(withoutBackup),
+      volumes: container.volumes.map((volume) => ({ ...withoutBackup(volume), createHostPath: undefined })),
       portMappings: container.portMappings?.map(withoutClusterPort),
     },
   };

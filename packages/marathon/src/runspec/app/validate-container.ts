@@ -66,6 +66,8 @@ function validateVolume(
   );
   if (kinds.length !== 1)
     return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
+  if (volume.createHostPath !== undefined && !volume.hostPath?.startsWith("/"))
+    return [violation(`${path}/createHostPath`, "needs an absolute hostPath")];
   if (volume.backup) {
     const { hostPath = "", mode, backup } = volume;
     return hostPath.startsWith("/") && mode !== "RO" && hostDataOf(app).includes(normalisePath(hostPath)) && !app.onEveryAgent
