@@ -3,6 +3,7 @@ import { addNetns } from "../../../tests/support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { containerizerContract } from "../src/contract/cases.ts";
+import { testKeptFiles } from "./docker-kept-files.ts";
 import { testUsers, type UserTestFixture } from "./docker-users.ts";
 import { testVolumes } from "./docker-volumes.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
@@ -32,4 +33,5 @@ describe("users and volumes", () => {
   afterEach(() => fixture?.containerizer.close());
   testUsers(() => fixture!);
   testVolumes(() => fixture!);
+  testKeptFiles(() => fixture!);
 });

@@ -9,6 +9,7 @@ import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { type PrivatePodman, startPrivatePodman } from "../../../tests/docker/private-podman.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
+import { testKeptFiles } from "./docker-kept-files.ts";
 import { testUsers } from "./docker-users.ts";
 import { testVolumes } from "./docker-volumes.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
@@ -149,4 +150,5 @@ test("a pod on the cluster network gets its interface and its port mappings from
 });
 
 describe("users", () => testUsers(() => ({ socket: podman.socket, world, containerizer })));
+describe("kept files", () => testKeptFiles(() => ({ socket: podman.socket, world, containerizer })));
 describe("volumes", () => testVolumes(() => ({ socket: podman.socket, world, containerizer })));

@@ -1,0 +1,26 @@
+// The Docker containerizer on a current Docker, whose containerd image store does not report the layer of a container.
+// @module-tag slow
+import { startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
+import { addNetns } from "../../../tests/support/machines/netns.ts";
+import { onMachineWith } from "../../../tests/support/needs.ts";
+import { testKeptFiles } from "./docker-kept-files.ts";
+import { dockerWorld } from "./docker-world.ts";
+
+const { beforeAll, afterAll } = onMachineWith("docker", "netns", "micromamba");
+let netns, engine, world, containerizer;
+
+beforeAll(async () => {
+  netns = addNetns();
+  engine = await startPrivateDockerd({ netns: netns.name, isCurrent: true });
+  world = dockerWorld(engine.socket);
+  containerizer = await world.make();
+}, 600_000);
+
+afterAll(async () => {
+  await containerizer?.close();
+  world?.remove();
+  await engine?.stop();
+  netns?.remove();
+});
+
+testKeptFiles(() => ({ socket: engine.socket, world, containerizer }));
