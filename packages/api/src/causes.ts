@@ -210,7 +210,19 @@ export const causeSchema = union(
     ),
     object(
       { kind: literal("dataOutsideVolumes"), path: string("The directory in the container."), taskId, text },
-      "A Compose service accumulates data that its next restart discards.",
+      "A Compose service accumulates data that its next release starts without.",
+    ),
+    object(
+      {
+        kind: literal("dataOfEndedTask"),
+        path: string("The directory in the container."),
+        taskId,
+        host,
+        keptMs: number("How much longer the agent keeps the data, unless its disk fills up."),
+        waitMs: number("How much longer an instance waits for that machine.").optional(),
+        text,
+      },
+      "The sandbox of an ended task has the data that its container had outside volumes.",
     ),
     object(
       { kind: literal("beforeKill"), instances, host, message: statusMessage, text },

@@ -51,6 +51,10 @@ const planWarningSchema = union(
       },
       "A volume keeps its size, because its data does not fit in the requested size, or its agent has no room.",
     ),
+    object(
+      { code: literal("dataLeftBehind"), path: string("The directory in the container."), taskId: string("The task."), text },
+      "The new container of a Compose service starts without the data that the old one has outside its volumes.",
+    ),
     object({ code: literal("passwordWithoutHttps"), claim: string("The route."), text }, "`basicAuth` works over plain HTTP."),
     object(
       { code: literal("portBypassesRule"), claim: string("The port."), text },

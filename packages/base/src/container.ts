@@ -30,6 +30,9 @@ export function dockerContainerName(containerId: string): string {
   return `mesos-${containerId}`;
 }
 
+/** The directory of a sandbox that has what its container had written outside volumes when it ended. */
+export const containerFilesDirectory = "container-files";
+
 /** A container's IP addresses, and the labels that its runtime reports for them (Mesos NetworkInfo). */
 export interface ContainerNetwork {
   readonly ipAddresses: readonly string[];
@@ -231,6 +234,8 @@ export interface DockerSpec {
   readonly startsInSandbox?: boolean | undefined;
   /** Replaces the working directory of the image. */
   readonly workdir?: string | undefined;
+  /** If set, the container's writable layer is kept in its sandbox, and passes to the next container with the same value. */
+  readonly filesId?: string | undefined;
   /** A Docker config with credentials for the image's registry. It is a secret, and stays encrypted until it is needed. */
   readonly pullConfig?: string | undefined;
 }

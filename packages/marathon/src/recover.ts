@@ -22,6 +22,7 @@ import type { Completion } from "./state/completions.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
 import { newHealthState } from "./state/health-state.ts";
+import { newContainerFiles } from "./model/left-files.ts";
 import { newHostPins } from "./state/host-pins.ts";
 import { recoverJobs } from "./state/job-state.ts";
 import { newKillState } from "./state/kill-state.ts";
@@ -118,6 +119,7 @@ export function recoverState(
     dueMigrations: new Set(all<string>(storeKeys.dueMigration("/"))),
     hostPins: newHostPins(all(storeKeys.hostPin("/"))),
     replicas: new Map(all<ReplicaRecord>(storeKeys.replicas("/")).map((record) => [record.appId, record])),
+    containerFiles: newContainerFiles(all(storeKeys.containerFiles("/"))),
     queue: new Map(),
     coverage: new Map(),
     completions: new Map(all<Completion>(storeKeys.completion("/")).map((record) => [record.appId, record])),

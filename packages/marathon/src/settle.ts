@@ -7,6 +7,7 @@ import { dropIfRemoved, settleMigration } from "./deployments/run-migration.ts";
 import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
+import { settleLeftFiles } from "./instances/left-files.ts";
 import { pinHosts } from "./instances/pin-hosts.ts";
 import { settleReplicas } from "./instances/replica-records.ts";
 import { updateScheduledApps } from "./jobs/scheduled-apps.ts";
@@ -73,6 +74,7 @@ function settleApps(turn: Turn): void {
       }
       refreshQueue(turn, appId);
       settleReplicas(turn, appId);
+      settleLeftFiles(turn, appId);
       recordIfSteady(turn, appId);
       markServiceChanged(turn.state.services, appId);
     }

@@ -59,6 +59,7 @@ export const storeKeys = {
   postgresVersions: "postgres-versions",
   hostPin: (appId: string): string => `host-pins${appId}`,
   replicas: (appId: string): string => `replicas${appId}`,
+  containerFiles: (appId: string, replica?: number): string => `container-files${appId}${replica ? `/R${replica}` : ""}`,
   completion: (appId: string): string => `completions${appId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,

@@ -65,7 +65,7 @@ import {
 import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
 import { LogSearches } from "../log-search/log-searches.ts";
-import { addAccessRoutes } from "./container-access/access-routes.ts";
+import { addAccessRoutes, sandboxArchives } from "./container-access/access-routes.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
 import { imageRoute, type InspectImage } from "../containers/image-route.ts";
@@ -127,7 +127,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewers.current(principal) });
-  addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
+  addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path), sandboxArchives());
   const requiresPrincipal = options.auth?.realms.has("readwrite") === true;
   const sockets = new ContainerSockets();
   const isExecDisabled = disabledEndpoints?.some((path) => nearestRoute(routes, path)?.route === routes.get("/api/v1"));

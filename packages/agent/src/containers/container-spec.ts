@@ -29,6 +29,7 @@ import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
 import { uploadedVolumes, withoutUploads } from "./uploaded-volumes.ts";
+import { withFilesId } from "./with-files-id.ts";
 
 /** An empty array that is shared by the many tasks that have no volumes or URIs. */
 const none: readonly never[] = [];
@@ -43,7 +44,7 @@ export interface SpecContext extends ContainerContext {
 }
 
 /** The task or executor to launch. Only a task can have `labels`. */
-type LaunchRequest = Launchable & Pick<TaskInfo, "labels" | "kill_policy" | "run">;
+type LaunchRequest = Launchable & Pick<TaskInfo, "labels" | "kill_policy" | "run" | "files_id">;
 
 /**
  * Builds the container spec for a task or executor. On failure, returns a message for the task's status update. The function is
@@ -119,7 +120,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     ...outputsOf(given, context),
     ...(given.run?.stops_children_first && { stopsChildrenFirst: true }),
   };
-  return ok(withCopyImage(spec, given, context.around));
+  return ok(withCopyImage(withFilesId(spec, given), given, context.around));
 }
 
 /**

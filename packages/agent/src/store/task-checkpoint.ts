@@ -2,6 +2,7 @@ import { type ContainerNetwork, type ContainerSpec, toValidUuid } from "@mesolit
 import { Task, TaskInfo } from "@mesolite/wire";
 import { checkEnvironment } from "../containers/check-probe.ts";
 import { withoutImpliedSizes } from "../containers/implied-limits.ts";
+import { withFilesId } from "../containers/with-files-id.ts";
 import { withSandbox } from "../state/sandbox-path.ts";
 import type { ContainerPhase, KillIntent, TaskRecord, TaskRun, TaskRunKind } from "../state/task-run.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
@@ -85,7 +86,8 @@ export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint
 
 /** Returns the fields needed to recover, relaunch and check a container that has not terminated. */
 function recoveryFields(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spec" | "checkEnvironment"> {
-  return { spec: { ...spec, volumes: withoutImpliedSizes(spec.volumes, task) }, checkEnvironment: checkEnvironment(task, spec) };
+  const current = { ...withFilesId(spec, task), volumes: withoutImpliedSizes(spec.volumes, task) };
+  return { spec: current, checkEnvironment: checkEnvironment(task, spec) };
 }
 
 /**

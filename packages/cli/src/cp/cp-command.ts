@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
-import { deletedText } from "@mesolite/base";
-import { isDrivePath } from "@mesolite/net/archive";
+import { Readable } from "node:stream";
+import { containerFilesDirectory, deletedText } from "@mesolite/base";
+import { copiedName, fileErrorText, isDrivePath, readTar } from "@mesolite/net/archive";
 import { machineName } from "@mesolite/client";
 import type { Command } from "commander";
 import { failOnFile } from "../artifact/artifacts-api.ts";
@@ -14,8 +15,9 @@ import { type LogsOptions, selectTasks } from "../logs/logs.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { serviceId } from "../service-id.ts";
+import { cleanText, print } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
-import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
+import { copyFromContainer, type CopyOptions, copyToContainer, saveEntries } from "./copy-container.ts";
 import { copyOutputs } from "./copy-outputs.ts";
 
 type CpOptions = LogsOptions & CopyOptions & { readonly run?: string };
@@ -37,8 +39,9 @@ export function addCpCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-An absolute PATH is in the container, and a relative PATH is in its sandbox. A file in the sandbox can also be downloaded after the
-task has finished. Everything else needs a running task and the permission of "mesolite exec", but no program in the image.
+An absolute PATH is in the container, and a relative PATH is in its sandbox. After a task has ended, you can still download a file of
+its sandbox, and what a Compose service wrote outside its volumes. Everything else needs a running task and the permission of
+"mesolite exec", but no program in the image.
 The outputs of a finished job ("mesolite run --output") come from the artifact store, with the files of all ranks together.
 
 Examples
@@ -57,6 +60,7 @@ async function copy(source: string, destination: string, options: CpOptions): Pr
   if (await copyOutputs(from.name, from.path, destination, options)) return;
   if (options.run !== undefined) throw new CommandError(`Run ${options.run} of ${from.name} has no stored output ${from.path}`);
   const task = await oneTask(from.name, options);
+  if (from.path.startsWith("/") && !isRunning(task)) return copyLeftFiles(task, from.path, destination, options);
   if (!from.path.startsWith("/") && !options.archive) {
     try {
       return await copyFromSandbox(task, from.path, destination, options);
@@ -85,11 +89,39 @@ async function oneTask(name: string, options: LogsOptions): Promise<Task> {
   return task;
 }
 
+function isRunning({ state }: Task): boolean {
+  return state === "running" || state === "killing";
+}
+
 function requireRunning(task: Task): Task {
-  if (task.state === "running" || task.state === "killing") return task;
-  throw new CommandError(
-    `${shortId(task)} is not running: its state is ${task.state}. Only files in its sandbox can be downloaded, by their relative paths`,
-  );
+  if (isRunning(task)) return task;
+  throw new CommandError(notRunningText(task));
+}
+
+function notRunningText(task: Task): string {
+  return `${shortId(task)} is not running: its state is ${task.state}. Only files in its sandbox can be downloaded, by their relative paths`;
+}
+
+/** Downloads what the container of an ended task had written outside its volumes. */
+async function copyLeftFiles(task: Task, path: string, destination: string, options: CpOptions): Promise<void> {
+  const file = logFile(task, `${containerFilesDirectory}${posix.normalize(path)}`, options);
+  try {
+    const { isMissing, isArchive, chunks } = await file.download("archive");
+    if (isMissing) throw new CommandError(`${notRunningText(task)}, and it has left no ${path}`);
+    if (!isArchive) return await saveFile(chunks, destination, path);
+    const saved = await saveEntries(readTar(Readable.from(chunks)), destination, copiedName(path), options.archive === true);
+    if (saved !== undefined) await print(`Downloaded ${saved}\n`);
+  } catch (error) {
+    throw error instanceof CommandError ? error : new CommandError(`Cannot download ${path}: ${cleanText(fileErrorText(error))}`);
+  }
+}
+
+async function saveFile(
+  chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  destination: string,
+  path: string,
+): Promise<void> {
+  await required(saveDownload(chunks, destination, posix.basename(path)), ({ message }) => message).catch(failOnFile);
 }
 
 /** @throws LogProblem */
@@ -102,5 +134,5 @@ async function copyFromSandbox(task: Task, given: string, destination: string, o
       `${path} was not found in the sandbox of ${shortId(task)} on ${machineName(task.host)}, or the sandbox is no longer available`,
     );
   if (start > 0) note(deletedText(start, path));
-  await required(saveDownload(chunks, destination, posix.basename(path)), ({ message }) => message).catch(failOnFile);
+  await saveFile(chunks, destination, path);
 }

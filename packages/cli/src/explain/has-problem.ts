@@ -5,6 +5,7 @@ const normalCauses: ReadonlySet<Cause["kind"]> = new Set([
   "nothingToLaunch",
   "complete",
   "dataOutsideVolumes",
+  "dataOfEndedTask",
   "notDue",
   "noSchedule",
   "waitsForJobs",

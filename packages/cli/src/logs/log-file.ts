@@ -23,9 +23,13 @@ export interface LogFile {
   read(offset: number, length?: number, options?: Pick<ReadFileOptions, "times">): Promise<LogPage>;
   /** Returns the offset before which all lines of a task log are known to be older than the time. */
   startSince(timeMs: number): Promise<number>;
-  /** Returns the file's current content from `offset` on, and the offset of the first returned byte. */
-  download(offset?: number): Promise<{
+  /**
+   * Returns the file's current content from `offset` on, and the offset of the first returned byte.
+   * @param offset "archive" also accepts a directory that the container has left
+   */
+  download(offset?: number | "archive"): Promise<{
     readonly isMissing?: true;
+    readonly isArchive?: true;
     readonly start: number;
     readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
   }>;
@@ -120,11 +124,13 @@ export function logFile(
       return found === undefined || found.offset === oldest?.offset ? 0 : found.offset;
     },
     download: async (offset = 0) => {
-      const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset } }));
+      const query = offset === "archive" ? { path, archive: true } : { path, offset };
+      const response = await first(({ connection }) => connection.open("GET", "/files/download", { query }));
       return {
         start: Number(response?.headers["x-start-offset"] ?? 0),
         chunks: response?.body ?? [],
         ...(!response && { isMissing: true }),
+        ...(response?.headers["content-type"] === "application/x-tar" && { isArchive: true }),
       };
     },
   };

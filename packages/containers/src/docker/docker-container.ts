@@ -40,6 +40,7 @@ export interface DockerContainer {
   /** The pid of the main process, in the host's pid namespace. */
   pid?: number;
   startedAtMs?: number;
+  imageId?: string | undefined;
   /** How many checks in a row got a response only from inside the container's network namespace. */
   insideOnlyChecks?: number;
   readonly cancel: AbortController;
@@ -83,6 +84,7 @@ export function newDockerContainer(
 /** Updates the container from the engine's inspect response. */
 export function updateFromInspect(container: DockerContainer, response: InspectResponse): void {
   container.engineId = response.Id || container.name;
+  container.imageId = response.Image;
   container.stopSignal = response.Config.StopSignal || "SIGTERM";
   container.network = response.HostConfig.NetworkMode === "host" ? "host" : "own";
   const isShared = response.HostConfig.NetworkMode?.startsWith("container:") === true;

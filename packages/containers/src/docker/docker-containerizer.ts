@@ -61,6 +61,7 @@ import { ImageGc, type ImageGcOptions } from "./image-gc.ts";
 import { ImageInspector } from "./image-inspector.ts";
 import { ImageLoader } from "./image-loader.ts";
 import { parseImageName } from "./image-name.ts";
+import { KeptLayers } from "./kept-layers.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import { recoverContainers } from "./recover-containers.ts";
@@ -162,6 +163,7 @@ export class DockerContainerizer implements Containerizer {
       isolators: options.isolators,
       settings,
       seeder: new VolumeSeeder(this.#engine, settings, this.#removeLater),
+      layers: new KeptLayers(this.#engine, `${options.owner}/container-layers`, options.log),
       switchUser: options.switchUser && process.getuid?.() === 0,
     };
     this.#inspector = new ImageInspector(this.#engine, this.#dependencies.puller);
@@ -250,6 +252,7 @@ export class DockerContainerizer implements Containerizer {
     if (!launched.ok) {
       container.cancel.abort(); // The request for a lease may still be waiting.
       await this.#logs.remove(spec.containerId);
+      await this.#dependencies.layers.keep(spec.containerId);
       // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so
       // that a hung engine cannot delay the failure report.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
@@ -388,6 +391,7 @@ export class DockerContainerizer implements Containerizer {
       if (container.phase !== "launching") await Promise.race([container.exited, sleep(10_000, undefined, { ref: false })]);
     }
     await this.#release(containerId);
+    await this.#dependencies.layers.keep(containerId);
     this.#containers.delete(containerId);
     if (container && container.phase !== "launching") await this.#removeLater.add(container.engineId, Date.now());
   }
@@ -500,6 +504,8 @@ export class DockerContainerizer implements Containerizer {
       ? await exitOf(this.#engine, response, container.cancel.signal.aborted)
       : ({ kind: "unknown" } as const);
     const limitation = this.#isolation.exited(containerId) ?? (response && memoryLimitationOf(response));
+    // With the same files, the next container would exceed its disk limit at once.
+    void this.#dependencies.layers.keep(containerId, limitation?.reason === "REASON_CONTAINER_LIMITATION_DISK");
     void this.#dependencies.attachments.release(containerId);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.reportExit();

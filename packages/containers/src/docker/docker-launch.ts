@@ -25,6 +25,7 @@ import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 import { ensureImage, type ImageProviders } from "./ensure-image.ts";
 import { imageUsers } from "./image-users.ts";
+import type { KeptLayers } from "./kept-layers.ts";
 import { adaptToPodman } from "./podman.ts";
 import type { ContainerBody } from "./run-options.ts";
 import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
@@ -40,6 +41,7 @@ export interface DockerLaunchDependencies extends ImageProviders {
   readonly defaultLogDriver: () => Promise<string | undefined>;
   readonly attachments: Attachments;
   readonly seeder: VolumeSeeder;
+  readonly layers: KeptLayers;
   readonly files: DockerFiles;
   readonly launching: Launching;
   readonly isolators: readonly Isolator[];
@@ -148,6 +150,9 @@ export async function launchDocker(
   if (network) progress({ kind: "addressed", network });
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
   const { Id = container.name } = await dependencies.engine.call<{ Id?: string }>(create);
+  await dependencies.layers.handOver(spec, Id, signal).catch((cause: Error) => {
+    throw new Error(`cannot continue with the files of the previous container: ${cause.message}`, { cause });
+  });
   const source = { socketPath: dependencies.socketPath, container: Id, isTerminal: container.isTerminal };
   if (access) {
     const owner = await chownForContainer(access, () => imageUsers(dependencies.engine, Id, signal));
@@ -166,6 +171,7 @@ export async function launchDocker(
   await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
   attachments.started(spec.containerId);
   const started = await describeStarted(container, dependencies.engine, spec.secretVariables, reserved.value?.lease.macAddress);
+  await dependencies.layers.track(spec, container.pid, container.imageId);
   return ok(network ? { ...started, networkInfo: network } : started);
 }
 

@@ -262,6 +262,7 @@ function clip(text: string): string {
 export interface InspectResponse {
   readonly Id: string;
   readonly Name: string;
+  readonly Image?: string;
   readonly State: {
     readonly Status: "created" | "running" | "paused" | "restarting" | "removing" | "exited" | "dead";
     readonly Running: boolean;

@@ -1,4 +1,4 @@
-/** Finds data in a container's writable layer, which is discarded with the container. */
+/** Finds data in a container's writable layer, which no backup covers. */
 import { constants } from "node:fs";
 import { lstat, open, opendir } from "node:fs/promises";
 

@@ -37,8 +37,15 @@ export class LayerWatch {
   }
 }
 
-/** Returns the writable layer of a process whose root is an overlay. Docker's containerd image store does not report it. */
+/**
+ * Returns the writable layer of a process whose root is an overlay. Docker's containerd image store does not report it. A container
+ * that may create namespaces could claim any path, so the path comes from the mounts of its parent, which belongs to the engine.
+ */
 export async function layerDirOf(pid: number | undefined): Promise<string | undefined> {
-  const mounts = pid === undefined ? "" : await readFile(`/proc/${pid}/mounts`, "utf8").catch(() => "");
-  return /^\S+ \/ overlay \S*?,upperdir=(\/[^,\s]+)/m.exec(mounts)?.[1];
+  const read = (of: number | string | undefined, file: string): Promise<string> =>
+    readFile(`/proc/${of}/${file}`, "utf8").catch(() => "");
+  const [own, status] = await Promise.all([read(pid, "mountinfo"), read(pid, "status")]);
+  const device = /^\d+ \d+ (\d+:\d+) \S+ \/ /m.exec(own)?.[1];
+  const mounts = await read(/^PPid:\s*(\d+)/m.exec(status)?.[1], "mountinfo");
+  return new RegExp(String.raw`^\d+ \d+ ${device} .* - overlay \S+ \S*?,upperdir=(/[^,\s]+)`, "m").exec(mounts)?.[1];
 }

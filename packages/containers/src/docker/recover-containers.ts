@@ -30,6 +30,7 @@ export async function recoverContainers(
   for (const id of parts.files.list()) await releaseSubPaths(parts.files.subPathDirectory(id));
   const known = await listMesosContainers(parts.engine, parts.settings.ownerTag);
   parts.attachments.recover(specs);
+  await parts.layers.recover((containerId) => known.get(containerId)?.inspected.State.Running);
   const wanted = new Set(specs.map((spec) => spec.containerId));
   const recovered = new Map<string, RecoveredContainer>();
   // Parents come first, because nested containers refer to them.
@@ -63,6 +64,7 @@ async function recoverOne(
   const name = generatedHostNameIn(inspected, spec.containerId);
   if (wasRunning || inspected.State.Running) {
     updateFromInspect(container, inspected);
+    await parts.layers.track(spec, container.pid, container.imageId);
     await parts.adopt(spec, container);
     parts.attachments.started(spec.containerId);
     const network = parts.attachments.networkOf(spec.containerId);

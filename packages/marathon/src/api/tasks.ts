@@ -1,6 +1,7 @@
 import { type KilledTask, taskIdsSchema, type TaskList } from "@mesolite/api";
 import { recordKills } from "../history/record-history.ts";
 import { requestKill } from "../instances/kill-service.ts";
+import { withoutFiles } from "../instances/left-files.ts";
 import { releaseHost } from "../instances/pin-hosts.ts";
 import { decommission } from "../instances/update-instance.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
@@ -134,7 +135,7 @@ function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): ApiR
  */
 export function killInstance(turn: Turn, instance: Instance, wipe: boolean): void {
   if (wipe && instance.agent) releaseHost(turn, instance.appId, instance.agent.host);
-  if (wipe) wipeInstance(turn, instance);
+  if (wipe) wipeInstance(turn, withoutFiles(turn, instance));
   else if (isUnreachable(instance) && !instance.reservation) decommission(turn, instance);
   else if (hasLiveTask(instance)) requestKill(turn, instance.id);
 }

@@ -76,8 +76,9 @@ export function restoredStore(current: Contents, saved: Contents, nowMs: number)
     put(storeKeys.evacuation(record.agentId), record);
   // Host data is where the apps have last run, and not where they ran at the time of the backup.
   for (const key of keysWith(current, storeKeys.hostPin("/"))) result.set(key, current.get(key)!);
-  // The same applies to the host names under which the data is stored.
+  // The same applies to the host names under which the data is stored, and to the files of containers.
   for (const key of keysWith(current, storeKeys.replicas("/"))) result.set(key, current.get(key)!);
+  for (const key of keysWith(current, storeKeys.containerFiles("/"))) result.set(key, current.get(key)!);
   // The same applies to whether the data has been migrated.
   if (isSameStore(current, backup)) for (const key of keysWith(backup, storeKeys.dueMigration("/"))) result.delete(key);
   for (const key of keysWith(current, storeKeys.dueMigration("/"))) result.set(key, current.get(key)!);

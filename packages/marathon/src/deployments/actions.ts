@@ -12,7 +12,7 @@ import {
   isUnreachable,
   type Instance,
 } from "../model/instance.ts";
-import { maxConcurrentInstances, provenAtMs, replaceMoves, strategyOf } from "../model/replace.ts";
+import { maxConcurrentInstances, provenAtMs, replaceMoves } from "../model/replace.ts";
 import { isAwaited, isReady } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedMountsOf } from "../runspec/app/named-mounts.ts";
@@ -21,6 +21,7 @@ import { inKillOrder } from "../scaling/kill-selection.ts";
 import { awaitLostData, retireInstances, decommissionAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
 import { yieldToDeployment } from "../scaling/update-move.ts";
 import { endedOf, hasFailed } from "../state/completions.ts";
+import { updateStrategyOf } from "../state/container-files.ts";
 import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -271,7 +272,7 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
       newReady,
       staying: { healthy: healthyStay, unhealthy: stay - healthyStay },
     },
-    strategyOf(app),
+    updateStrategyOf(turn.state, app),
   );
   // Some old instances may be canaries that a cancelled deployment left behind. Replace those before the instances of the stable
   // definition.

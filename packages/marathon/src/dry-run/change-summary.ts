@@ -1,9 +1,9 @@
-import type { AppPlan, GroupPlan } from "@mesolite/api";
+import type { AppPlan, GroupPlan, PlanWarning, WithoutText } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
-import { capacityBounds, strategyOf } from "../model/replace.ts";
+import { capacityBounds } from "../model/replace.ts";
 import { withheldPrivileges } from "../permissions/withheld-privileges.ts";
 import { scheduleText } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -11,6 +11,7 @@ import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { withoutEnded } from "../state/completions.ts";
+import { continues, updateStrategyOf } from "../state/container-files.ts";
 import { sized, shownApp } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
@@ -58,7 +59,8 @@ export function* summarizeChange(
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const [known, withheld = []] = [before, after].map((app) => (app ? withheldPrivileges(state.config, root, app) : []));
     const ofPolicy = isSameJson(known, withheld) ? [] : withheld;
-    const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, unchanged, before, ofPolicy }) : [];
+    const others = [...ofPolicy, ...(after && restarts ? leftData(now, after) : [])];
+    const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, unchanged, before, others }) : [];
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,
@@ -67,7 +69,7 @@ export function* summarizeChange(
       restarts,
       runsOnce,
       ...(after?.schedule && { schedule: scheduleText(after.schedule) }),
-      stopsFirst: restarts && !runsOnce && after && stopsFirst(sized(state, after)) ? true : undefined,
+      stopsFirst: restarts && !runsOnce && after && stopsFirst(now, sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
       copies: copies?.length ? copies : undefined,
@@ -86,8 +88,16 @@ export function* summarizeChange(
   return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps, groups };
 }
 
-function stopsFirst(app: App): boolean {
-  return capacityBounds(app.instances, strategyOf(app), Infinity).minHealthy < app.instances;
+/** Names the first running task whose data outside volumes the new definition does not get. */
+function leftData({ state }: ReadContext, app: App): WithoutText<PlanWarning>[] {
+  for (const { task, ...instance } of state.instances.ofApp(app.id).filter(hasLiveTask))
+    if (task?.layerData && !continues(state, app, { ...instance, dataPath: task.layerData }))
+      return [{ code: "dataLeftBehind", path: task.layerData, taskId: task.id }];
+  return [];
+}
+
+function stopsFirst({ state }: ReadContext, app: App): boolean {
+  return capacityBounds(app.instances, updateStrategyOf(state, app), Infinity).minHealthy < app.instances;
 }
 
 function* groupPlans({ apps, groups }: RootChange): Sliced<readonly GroupPlan[]> {

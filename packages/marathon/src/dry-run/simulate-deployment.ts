@@ -8,7 +8,7 @@ import { spreadsByDefault } from "../matching/even-choice.ts";
 import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
-import { replaceMoves, strategyOf } from "../model/replace.ts";
+import { replaceMoves, type Strategy } from "../model/replace.ts";
 import { type UnavailableSecrets, unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
@@ -18,6 +18,7 @@ import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
 import { withoutEnded } from "../state/completions.ts";
+import { updateStrategyOf } from "../state/container-files.ts";
 import type { ReadContext } from "../turn.ts";
 import type { AvailableCapacity } from "./available-capacity.ts";
 import { newPlacementResult, type PlacementResult } from "./placement-result.ts";
@@ -32,6 +33,7 @@ interface SimulatedApp {
   /** Instances that have volumes but no task. The next launches reuse these volumes. */
   readonly homes: Instance[];
   readonly isRestart: boolean;
+  readonly strategy: Strategy;
   /** The value of the cluster's `freed` counter when placement last failed. */
   triedAt?: number;
 }
@@ -128,6 +130,7 @@ function simulatedAppOf(
     old,
     homes: [...all.filter((instance) => instance.reservation && isScheduled(instance)), ...dormantOf(now, app)],
     isRestart,
+    strategy: updateStrategyOf(state, app),
   };
 }
 
@@ -168,14 +171,14 @@ function makeRoom({ state }: ReadContext, cluster: SimulatedCluster, { app, outc
   return true;
 }
 
-function movesOf({ app, outcome, old, isRestart }: SimulatedApp): { readonly start: number; readonly stop: number } {
+function movesOf({ app, outcome, old, isRestart, strategy }: SimulatedApp): { readonly start: number; readonly stop: number } {
   const newReady = outcome.placed.length;
   const newTotal = newReady + outcome.waiting;
   if (!isRestart) return { start: app.instances - newTotal, stop: old.length };
   const oldUnhealthy = old.filter(({ healthy }) => healthy === false).length;
   const { start, killHealthy, killUnhealthy } = replaceMoves(
     { wanted: app.instances, oldHealthy: old.length - oldUnhealthy, oldUnhealthy, oldDying: 0, newTotal, newReady },
-    strategyOf(app),
+    strategy,
   );
   return { start, stop: killHealthy + killUnhealthy };
 }

@@ -12,11 +12,11 @@ interface Planned {
   /** The volumes that cannot get the requested size. */
   readonly unchanged: readonly MountedVolume[];
   readonly before: App | null;
-  readonly ofPolicy: readonly WithoutText<PlanWarning>[];
+  readonly others: readonly WithoutText<PlanWarning>[];
 }
 
 /** Returns warnings about settings that are valid but probably do not have the intended effect. */
-export function warningsOf(app: App, root: Root, { replacesAll, unchanged, before, ofPolicy }: Planned): readonly PlanWarning[] {
+export function warningsOf(app: App, root: Root, { replacesAll, unchanged, before, others }: Planned): readonly PlanWarning[] {
   const { deadlineSeconds = Infinity, canary } = app.upgradeStrategy;
   const warnings: WithoutText<PlanWarning>[] = app.dependencies
     .filter((id) => !root.apps.has(id) && !root.groups.has(id))
@@ -30,7 +30,7 @@ export function warningsOf(app: App, root: Root, { replacesAll, unchanged, befor
   for (const issue of newLabelIssuesOf(before, app)) warnings.push({ code: "ignoredLabel", ...issue });
   const known = new Set((before ? accessWarningsOf(before) : []).map(({ claim }) => claim));
   warnings.push(...accessWarningsOf(app).filter(({ claim }) => !known.has(claim)));
-  return [...warnings, ...ofPolicy].map((warning) => ({ ...warning, text: warningText(warning) }));
+  return [...warnings, ...others].map((warning) => ({ ...warning, text: warningText(warning) }));
 }
 
 function accessWarningsOf(app: App): readonly WithoutText<Extract<PlanWarning, { claim: string }>>[] {

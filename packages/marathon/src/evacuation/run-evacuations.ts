@@ -23,7 +23,8 @@ export function startEvacuation(turn: Turn, evacuation: ActiveEvacuation): void 
   if (evacuation.leaveData) for (const { appId, host } of pinsOn(state, agentId)) releaseHost(turn, appId, host);
   // An app in the launch queue may have data on the agent too, and be between two tasks.
   else for (const appId of [...instanceIds.keys(), ...state.queue.keys()]) pinHosts(turn, appId);
-  for (const appId of [...instanceIds.keys(), ...forgetAgent(state, agentId)]) turn.touchedApps.add(appId);
+  for (const appId of [...instanceIds.keys(), ...forgetAgent(state, agentId), ...state.containerFiles.awaited.keys()])
+    turn.touchedApps.add(appId);
   const offers = [...state.offers.values()].filter(({ agent_id }) => agent_id.value === agentId);
   for (const { id } of offers) for (const queued of [state.offers, state.spread.skipped]) queued.delete(id.value);
   decline(turn, offers, state.config.declineOfferDurationMs);

@@ -88,6 +88,8 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
       return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":
       return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition requests ${warning.requestedMiB} MiB`;
+    case "dataLeftBehind":
+      return `the new container starts without the data in ${warning.path}, which is not in a volume. The old copy stays for a week: a rollback returns to it, and "mesolite cp ${warning.taskId}:${warning.path} ." downloads it`;
     case "passwordWithoutHttps":
       return `browsers send the password of ${warning.claim} unencrypted. Add "tls", unless a load balancer in front provides HTTPS`;
     case "portBypassesRule":

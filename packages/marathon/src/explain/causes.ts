@@ -26,7 +26,7 @@ import { launchTokensLeft } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, delayCauses, divergedCauses, newerCopyCauses, oldCopyCauses, operationCauses } from "./data-causes.ts";
-import { dataOutsideVolumes } from "./data-outside-volumes.ts";
+import { dataOfEndedTasks, dataOutsideVolumes } from "./data-outside-volumes.ts";
 import { hostDataCauses } from "./host-data.ts";
 import { lifecycleCauses, migrationCauses } from "./lifecycle-causes.ts";
 import { sidecarCauses } from "./linked-causes.ts";
@@ -71,7 +71,8 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   ];
   const data = dataCauses(state, app, waitsForOffers, nowMs);
   const hostData = waitsForOffers ? hostDataCauses(state, waitingSpec(state, app)) : [];
-  const isHostAway = hostData.some(({ why }) => why !== "doesNotFit");
+  const ended = dataOfEndedTasks(state, app, nowMs);
+  const isHostAway = hostData.some(({ why }) => why !== "doesNotFit") || ended.some(({ waitMs }) => waitMs !== undefined);
   // If all waiting instances must run on the agents that hold their volumes, omit the causes about offers. Offers from other
   // agents would not help these instances.
   const isPinned = (): boolean =>
@@ -88,6 +89,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...hostData,
     ...sidecarCauses(state, waitingSpec(state, app), waitsForOffers),
     ...others,
+    ...ended,
     ...(others.some(isWaitingForOffers) ? volumePlacementCauses(state, waitingSpec(state, app)) : []),
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),

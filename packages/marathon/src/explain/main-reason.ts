@@ -40,6 +40,7 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "noAgentMatches",
     "agentsWithoutInstance",
     "waitsForDeployment",
+    "dataOfEndedTask",
   ],
   deploying: ["waitsForPromotion", "migrating", "healthUnknown", "notReady", "starting", "notSteady"],
 };

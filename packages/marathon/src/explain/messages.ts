@@ -3,7 +3,7 @@ import type { AgentStatus, Cause, MasterProblem, Stderr, WithoutText } from "@me
 import { spanText, unreachable } from "@mesolite/base";
 import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
-import { dataOutsideVolumesText } from "./data-outside-volumes.ts";
+import { dataOfEndedTaskText, dataOutsideVolumesText } from "./data-outside-volumes.ts";
 import { lifecycleText, migrationText } from "./lifecycle-causes.ts";
 import { namedVolumeText } from "./named-causes.ts";
 import { evacuationText } from "./evacuation-text.ts";
@@ -66,6 +66,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "running instance fails", "running instances fail")} health checks${detail(cause.failure)}`;
     case "healthUnknown":
       return healthUnknownText(cause);
+    case "dataOfEndedTask":
+      return dataOfEndedTaskText(cause);
     case "dataOutsideVolumes":
       return dataOutsideVolumesText(cause);
     case "heldBack":

@@ -3,6 +3,7 @@ import type { Replica } from "../model/replica.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hostDataOf } from "../runspec/app/host-data.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { awaitedFiles } from "../state/container-files.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /** Whether a replica belongs to a machine, on which any instance of the service may be launched next. */
@@ -24,7 +25,8 @@ export function chooseReplica(
 ): number {
   const { replica: own, reservation } = instance;
   if (own !== undefined && reservation) return own;
-  const { taken, stopping, outgoing } = numbersInUse(state, app, instance);
+  const homes = isBoundToHost(app) ? known : awaitedFiles(state, app).map(({ replica, host }) => ({ number: replica, host }));
+  const { taken, stopping, outgoing } = numbersInUse(state, app, instance, isBoundToHost(app) || homes.length > 0);
   const isFree = (number: number): boolean => !taken.has(number) && !outgoing.has(number);
   const bestOf = (numbers: readonly number[]): number | undefined => {
     const allowed = new Set(numbers.filter((number) => !taken.has(number)));
@@ -34,7 +36,7 @@ export function chooseReplica(
   };
   const wanted = new Set(known.slice(0, app.instances).map(({ number }) => number));
   for (let number = 1; wanted.size < app.instances; number++) wanted.add(number);
-  const placed = new Map(isBoundToHost(app) ? known.flatMap((one) => (one.host ? [[one.number, one.host] as const] : [])) : []);
+  const placed = new Map(homes.flatMap((one) => (one.host ? [[one.number, one.host] as const] : [])));
   const chosen =
     bestOf([...placed.keys()].filter((number) => placed.get(number) === host)) ??
     (own !== undefined && !taken.has(own) && !placed.has(own) ? own : undefined) ??
@@ -45,9 +47,14 @@ export function chooseReplica(
 }
 
 /** `outgoing` has the numbers of the instances that run until an update, a drain or a move has replaced them. */
-function numbersInUse(state: MarathonState, app: App, self: Instance): Record<"taken" | "stopping" | "outgoing", Set<number>> {
+function numbersInUse(
+  state: MarathonState,
+  app: App,
+  self: Instance,
+  isBound: boolean,
+): Record<"taken" | "stopping" | "outgoing", Set<number>> {
   const [taken, stopping, outgoing] = [new Set<number>(), new Set<number>(), new Set<number>()];
-  const [hasOwnVolumes, isBound] = [isResident(app), isBoundToHost(app)];
+  const hasOwnVolumes = isResident(app);
   const movedId = state.moves.active.get(app.id)?.instanceId;
   for (const other of state.instances.ofApp(app.id)) {
     const { id, replica, reservation, goal, agent } = other;

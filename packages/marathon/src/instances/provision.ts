@@ -10,6 +10,7 @@ import { pendingSecretsOf } from "../secrets/pending-secrets.ts";
 import { vacantOwners } from "../state/sidecars.ts";
 import type { Turn } from "../turn.ts";
 import { freeNumbers } from "./instance-numbers.ts";
+import { filesOn } from "./left-files.ts";
 import { pinLaunch, pinRun } from "./pin-hosts.ts";
 import { claimReplica } from "./replica-records.ts";
 import { putInstance } from "./update-instance.ts";
@@ -29,7 +30,10 @@ export function provision(
   reservation: Reservation | undefined,
 ): Provisioned {
   const incarnation = (instance.task?.incarnation ?? 0) + 1;
-  const task = newTask(instance.id, incarnation, app, hostPorts, turn.nowMs);
+  const replica = hasReplicas(app) ? claimReplica(turn, app, instance, offer.hostname) : undefined;
+  const files = replica === undefined ? undefined : filesOn(turn.state, app, replica, offer.agent_id.value);
+  const fresh = newTask(instance.id, incarnation, app, hostPorts, turn.nowMs);
+  const task = files ? { ...fresh, filesId: files.filesId, layerData: files.dataPath } : fresh;
   const pendingSecrets = pendingSecretsOf(turn.state, app);
   const next: Provisioned = {
     ...instance,
@@ -46,7 +50,7 @@ export function provision(
     // The instance may be older than the definition that numbers it.
     ...(instance.number === undefined &&
       hasInstanceNumbers(app) && { number: freeNumbers(turn.state.instances.ofApp(app.id)).next().value }),
-    ...(hasReplicas(app) && { replica: claimReplica(turn, app, instance, offer.hostname) }),
+    ...(replica !== undefined && { replica }),
     ...(app.sidecar && { ownerTaskId: vacantOwners(turn.state, app, offer.agent_id.value)[0]?.task?.id }),
   };
   putInstance(turn, next);

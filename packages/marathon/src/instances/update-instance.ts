@@ -12,6 +12,7 @@ import { forgetHealth, watchHealth } from "../probes/watch-health.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
+import { noteLeftFiles } from "./left-files.ts";
 import { releaseMounts } from "./named-records.ts";
 import { recordVacancy } from "./record-vacancy.ts";
 import { releaseReservation } from "./volume-records.ts";
@@ -23,6 +24,7 @@ export function putInstance(turn: Turn, next: Instance): void {
   instances.set(next);
   turn.touchedApps.add(next.appId);
   trackEndpoint(turn, before, next);
+  noteLeftFiles(turn, before, next);
   if (hasChanged(before, next)) {
     turn.persist(storeKeys.instance(next.id), storedForm(next));
     publishInstanceChanged(turn, next);

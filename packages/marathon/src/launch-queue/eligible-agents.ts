@@ -3,7 +3,7 @@ import { constraintValue, constraintValueOfInstance } from "../matching/constrai
 import { meetsConstraint } from "../matching/constraints.ts";
 import { avoidsGpuAgents, constraintMismatches } from "../matching/match-offer.ts";
 import { needsClusterNetwork, networkMismatches } from "../matching/network-mismatches.ts";
-import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
+import { isSameMachine, allowedMachinesOf } from "../matching/pinned-hosts.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import { suitsSidecars } from "../matching/sidecar-placement.ts";
 import { volumeObstacle } from "../matching/volume-obstacle.ts";
@@ -80,7 +80,7 @@ export class AgentSearch {
     const { agents, isRestricted } = this.#eligibleOf(app);
     const hasVolumes = hasNamedVolumes(app);
     if (hasVolumes && volumeObstacle(this.#state, app)) return [];
-    const pinned = requiredHostsOf(this.#state, app);
+    const pinned = allowedMachinesOf(this.#state, app);
     const hasFamily = familyOf(this.#state, app).length > 0;
     const isAnyAgent = !isRestricted && !hasFamily && !pinned && !hasVolumes && evacuations.size === 0;
     if (isAnyAgent && (agents.length > 0 || known.byId.size === 0)) return undefined;

@@ -135,7 +135,11 @@ export function launch(
   } else if (pod) {
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
     groups.push(mapGroupTasks(group, (task) => withLabels(withSecrets(task), marks)));
-  } else tasks.push(withLabels(withHostName(turn, taskOf(numbered(app, instance)), app, instance), marks));
+  } else {
+    const { filesId } = instance.task;
+    const task = withLabels(withHostName(turn, taskOf(numbered(app, instance)), app, instance), marks);
+    tasks.push(filesId === undefined ? task : { ...task, files_id: filesId });
+  }
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);
   countLaunchTokens(state, app.role, 1);

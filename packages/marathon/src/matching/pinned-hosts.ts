@@ -5,6 +5,7 @@ import type { App } from "../runspec/app/app.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
 import { hostDataOf, sharesHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { awaitedFiles } from "../state/container-files.ts";
 import {
   appliesTo,
   hasPath,
@@ -17,7 +18,7 @@ import {
 import type { MarathonState } from "../state/marathon-state.ts";
 import { meetsConstraint } from "./constraints.ts";
 
-type PinState = Pick<MarathonState, "hostPins" | "instances">;
+type PinState = Pick<MarathonState, "hostPins" | "instances" | "containerFiles" | "versions">;
 export type Machine = Pick<AgentInfo, "agentId" | "host">;
 
 /** A machine keeps its host name if it gets a new agent ID, and its agent ID if it gets a new address. */
@@ -27,12 +28,19 @@ export function isSameMachine(a: Machine, b: Machine | undefined): boolean {
 
 /** @param isPlaced whether the instance's volumes already determine its agent */
 export function hostDataMismatches(state: PinState, app: App, agent: Machine, isPlaced: boolean): Mismatch[] {
-  if (state.hostPins.size === 0 && app.runOf === undefined) return [];
-  const isAllowed = isPlaced || (requiredHostsOf(state, app)?.some((host) => isSameMachine(host, agent)) ?? true);
+  if (state.hostPins.size + state.containerFiles.awaited.size === 0 && app.runOf === undefined) return [];
+  const isAllowed = isPlaced || (allowedMachinesOf(state, app)?.some((host) => isSameMachine(host, agent)) ?? true);
   const lacksData = hostDataOf(app).some((path) =>
     hostsWithPath(state.hostPins, app, path).some((host) => host.host === agent.host && !hasPath(host, agent.agentId, path)),
   );
   return isAllowed && !lacksData ? [] : [{ reason: "NoCorrespondingReservationFound" }];
+}
+
+/** Like {@link requiredHostsOf}, but also covers the limited wait for the files of earlier containers. */
+export function allowedMachinesOf(state: PinState, app: App): readonly Machine[] | undefined {
+  const awaited = awaitedFiles(state, app);
+  const isWaiting = awaited.length > 0 && state.instances.tallyOf(app.id).scheduled <= awaited.length;
+  return isWaiting ? awaited : requiredHostsOf(state, app);
 }
 
 /** Returns the machines on one of which the app's next instance must start, or undefined if it may start anywhere. */

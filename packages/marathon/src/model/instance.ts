@@ -80,6 +80,10 @@ export interface Task {
   readonly progress?: { readonly text: string; readonly atMs: number } | undefined;
   /** The directory in which, according to the agent, data accumulates outside the task's volumes. */
   readonly layerData?: string | undefined;
+  /** Set if the task continues with the files of an earlier one. See `LeftFiles`. */
+  readonly filesId?: string | undefined;
+  /** No later task continues with its files. */
+  readonly isWiped?: true;
   readonly unreachableSinceMs?: number;
   readonly checkStatus?: CheckStatusInfo;
   /** The Mesos tasks of a pod. If set, the other fields describe the pod as a whole, and `id` is the executor ID. */

@@ -15,7 +15,7 @@ export function obstacleOf(now: ReadContext, app: App): SkippedApp["reason"] | u
   const { method, isStateless } = mobilityOf(app);
   if (method === "everyAgent") return "onEveryAgent";
   if (familyOf(state, app).length > 0) return "sidecar";
-  if (!isStateless) return "volumes";
+  if (!isStateless || state.instances.countWhere(app.id, ({ task }) => task?.layerData !== undefined) > 0) return "volumes";
   if (method === "stopFirst") return "instanceNumbers";
   if (state.deployments.hasApp(app.id)) return "deployment";
   if (maxConcurrentInstances(app) <= app.instances) return "upgradeStrategy";

@@ -145,7 +145,7 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     recordVacancy(turn, next);
   }
   // The replacement of a pinned instance waits for the same machine, with which the task may return.
-  const isPinned = turn.state.hostPins.has(next.appId) && next.goal === "Running";
+  const isPinned = (turn.state.hostPins.has(next.appId) || next.task?.layerData !== undefined) && next.goal === "Running";
   if (next.condition === "Unreachable" && !isPinned && shouldExpunge(turn, next))
     return expungeInstance(turn, publishing(turn, next));
   // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. Other apps wait, so that they

@@ -17,6 +17,7 @@ import type { DeploymentIndex } from "./deployment-index.ts";
 import type { EarlierValues } from "./earlier-values.ts";
 import type { Evacuations } from "./evacuation-state.ts";
 import type { HealthState } from "./health-state.ts";
+import type { ContainerFiles } from "../model/left-files.ts";
 import type { HostPins } from "./host-pins.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 import type { JobState } from "./job-state.ts";
@@ -87,6 +88,7 @@ export interface MarathonState {
   readonly dueMigrations: Set<string>;
   /** Keyed by app ID. */
   readonly replicas: Map<string, ReplicaRecord>;
+  readonly containerFiles: ContainerFiles;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */

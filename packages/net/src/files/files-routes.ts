@@ -15,9 +15,13 @@ import type { ContinuousFile, FileChunk } from "./continuous-file.ts";
 import { modeText } from "./file-mode.ts";
 import { LineTimes } from "./line-times.ts";
 import type { DirectoryEntry, Page } from "./directory-listings.ts";
+import type { OpenedFile } from "./open-inside.ts";
 
 /** Returns why the principal may not access a path, or undefined if access is allowed. */
 export type FilesRule = (path: string, principal: string | undefined) => string | undefined;
+
+/** Responds with the contents of an open directory, or returns undefined if it cannot be downloaded. */
+export type ArchiveSender = (request: HttpRequest, directory: OpenedFile) => Promise<HttpResponse | typeof taken> | undefined;
 
 /** The maximum size of one read: sixteen 4 KiB pages, as in Mesos. Log viewers get the rest with further requests. */
 export const maxReadBytes = 16 * 4096;
@@ -28,9 +32,14 @@ const defaultPageSize = 1_000;
  * Adds Mesos's `/files/browse`, `/files/read`, `/files/download` and `/files/debug`, each also with a `.json` suffix. As a
  * Mesolite extension, `browse` with `limit`, `offset` or `contains` returns a page: `{"total", "offset", "entries"}`. For a task
  * log, `read` also covers the rotated files, and so does `download` if `offset` is given. `read` with `times=true` or `since`
- * also returns when each line was written.
+ * also returns when each line was written. `download` with `archive=true` returns a directory as a tar file.
  */
-export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles, refusal: FilesRule = () => undefined): void {
+export function addFilesRoutes(
+  app: Pick<HttpApp, "route">,
+  files: AttachedFiles,
+  refusal: FilesRule = () => undefined,
+  sendArchive?: ArchiveSender,
+): void {
   const pathOf = (request: HttpRequest): string => {
     const path = pathIn(request);
     const message = refusal(path, request.principal);
@@ -77,8 +86,13 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const file = await files.open(path);
     if (!file) throw notFound();
     if (file.isDirectory) {
-      await file.handle.close();
-      throw isDirectory();
+      try {
+        const sent = request.query.get("archive") === "true" ? sendArchive?.(request, file) : undefined;
+        if (!sent) throw isDirectory();
+        return await sent;
+      } finally {
+        await file.handle.close();
+      }
     }
     return sendFile(request, file.handle, file.size, headers);
   });

@@ -35,9 +35,11 @@ export interface TaskInfo {
   readonly max_completion_time?: DurationInfo | undefined;
   readonly limits?: Readonly<Record<string, Value_Scalar>> | undefined;
   readonly run?: RunInfo | undefined;
+  readonly files_id?: string | undefined;
 }
 
 export function writeTaskInfo(w: Writer, m: TaskInfo): void {
+  if (m.files_id !== undefined) w.string(8010, m.files_id);
   if (m.run !== undefined) { const at = w.open(); writeRunInfo(w, m.run); w.close(8002, at); }
   if (m.limits !== undefined) {
     const map = m.limits;
@@ -163,6 +165,9 @@ export function readTaskInfo(r: Reader, into?: TaskInfo): TaskInfo {
         r.close(outer);
         break;
       }
+      case 8010:
+        m.files_id = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -215,6 +220,9 @@ export function textTaskInfo(m: TaskInfo): string {
   if (m.run !== undefined) {
     text += ',"run":' + textRunInfo(m.run);
   }
+  if (m.files_id !== undefined) {
+    text += ',"files_id":' + jsonString(m.files_id);
+  }
   return `${text}}`;
 }
 
@@ -235,6 +243,7 @@ export const TaskInfo: MessageCodec<TaskInfo> = /* @__PURE__ */ messageCodec<Tas
   ["max_completion_time", 14, "optional", "message", () => DurationInfo],
   ["limits", 15, "map", "message", () => Value_Scalar],
   ["run", 1000, "optional", "message", () => RunInfo],
+  ["files_id", 1001, "optional", "string"],
 ]);
 
 /** mesos.v1.RunInfo */

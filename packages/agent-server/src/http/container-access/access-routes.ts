@@ -1,9 +1,24 @@
 /** Serves `mesolite port-forward` and `mesolite cp`. The protocol is described in docs/reference/container-access.md. */
 import type { AccessedContainer } from "@mesolite/agent";
-import type { Result } from "@mesolite/base";
-import { type ContainerEntry, type Containerizer, ContainerPorts, type ContainerSockets, startCopy } from "@mesolite/containers";
+import { containerFilesDirectory, type Result } from "@mesolite/base";
+import {
+  type ContainerEntry,
+  type Containerizer,
+  ContainerPorts,
+  type ContainerSockets,
+  packSandbox,
+  startCopy,
+} from "@mesolite/containers";
 import type { HttpReply } from "@mesolite/http-api";
-import { HttpError, type HttpRequest, type HttpResponse, jsonResponse, type RemotePorts, taken } from "@mesolite/net";
+import {
+  type ArchiveSender,
+  HttpError,
+  type HttpRequest,
+  type HttpResponse,
+  jsonResponse,
+  type RemotePorts,
+  taken,
+} from "@mesolite/net";
 import { type AuditLog, type guardedApp, toResponse } from "@mesolite/service";
 import { relayConnection } from "./relay-connection.ts";
 import { relayCopy } from "./relay-copy.ts";
@@ -73,6 +88,15 @@ export function addAccessRoutes(app: ReturnType<typeof guardedApp>, parts: Acces
   };
   route("GET", "archive", "COPY_FROM_CONTAINER", copy);
   route("PUT", "archive", "COPY_TO_CONTAINER", copy);
+}
+
+/** Sends a directory that an ended container has left. Other directories of a sandbox can contain the files of other users. */
+export function sandboxArchives(): ArchiveSender {
+  const copies = limited(maxCopies, "concurrent copies");
+  return (request, { handle, root, realPath }) =>
+    `${realPath}/`.startsWith(`${root}/${containerFilesDirectory}/`)
+      ? copies(request.principal, () => relayCopy(request, packSandbox(`/proc/self/fd/${handle.fd}/.`, ["."]), () => () => {}))
+      : undefined;
 }
 
 function unavailable({ message }: Error): never {

@@ -236,7 +236,11 @@ export const cause = renderer<Cause, "kind">("kind", {
       ? `${instances} 个运行中的实例还没有健康检查结果${delaySeconds ? `；首次检查在启动 ${delaySeconds} 秒后进行（delaySeconds）` : ""}`
       : `${instances} 个运行中的实例尚未通过健康检查，${span(graceLeftMs)}后宽限期结束，届时开始计入失败${quoted("检查结果", failure)}`,
   dataOutsideVolumes: ({ path }) =>
-    `数据正在 ${path} 中累积，但该目录不在卷中，下次崩溃、重启或更新时将被丢弃。如需保留，请先用“mesolite cp”复制出来，再在该处挂载卷；如可丢弃，请将该目录列入“tmpfs”`,
+    `数据正在 ${path} 中累积，但该目录不在卷中，因此没有备份，下次发布或迁移后的容器也不会包含它。如需保留，请先用“mesolite cp”复制出来，再在该处挂载卷；如可丢弃，请将该目录列入“tmpfs”`,
+  dataOfEndedTask: ({ path, taskId, host, keptMs, waitMs }) =>
+    waitMs === undefined
+      ? `先前容器在 ${path} 中的数据还会在 ${host} 上保留 ${span(keptMs)}。可运行“mesolite cp ${taskId}:${path} .”取回`
+      : `正在等待 ${host}，其数据位于该机器的 ${path}。${span(waitMs)}后将在其他机器上启动，且不带这些数据。“mesolite drain ${host}”可结束等待`,
   heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
   beforeKill: ({ instances, host }) =>
     `${instances} 个实例正在执行停止前命令（beforeKill），${instances > 1 ? "其中一个" : ""}位于节点 ${host}`,
@@ -444,6 +448,8 @@ export const warning = renderer<PlanWarning, "code">("code", {
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
     `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会调整为定义中的 ${mib(requestedMiB)}`,
+  dataLeftBehind: ({ path, taskId }) =>
+    `${path} 不在卷中，新容器启动时不会包含其中的数据。旧副本保留一周：回滚即可恢复，也可用“mesolite cp ${taskId}:${path} .”下载`,
   passwordWithoutHttps: ({ claim }) => `浏览器会以明文发送 ${claim} 的密码。请添加“tls”，除非前置的负载均衡器已提供 HTTPS`,
   portBypassesRule: ({ claim }) => `端口 ${claim} 可绕过路由的访问规则访问该服务。请移除它，或仅在 127.0.0.1 上发布`,
   ignoredLabel,
