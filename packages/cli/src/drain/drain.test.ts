@@ -107,7 +107,9 @@ test.each([
 ])("--gone marks an agent that %s as gone, although its instances never stop", async (_, listing) => {
   const { types, master } = await masterWithLost(() => listing);
   const { requests, marathon } = await marathonWith(() => [200, blocked]);
-  await drain("node-a", { master, marathon, gone: true });
+  await expect(drain("node-a", { master, marathon, gone: true })).rejects.toThrow("add --yes");
+  expect(types).toEqual([]);
+  await drain("node-a", { master, marathon, gone: true, yes: true });
   expect([types, requests.at(-1)]).toEqual([["DEACTIVATE_AGENT", "MARK_AGENT_GONE"], "DELETE"]);
   expect(lines.at(-1)).toBe("node-a did not respond and is marked as gone\n");
 });
