@@ -47,7 +47,7 @@ async function backUpFor(name: Name): Promise<string> {
   await on.laptop.run(`${withPassphrase}; mesolite backup ${name}.backup`);
   on[name].write("cluster.backup", readFileSync(on.laptop.pathOf(`${on.laptop.home}/${name}.backup`)));
   await on[name].run(`${withPassphrase}; echo "$MESOLITE_BACKUP_PASSPHRASE" > passphrase`);
-  return "init --restore cluster.backup --passphrase-file passphrase";
+  return "init --restore cluster.backup --passphrase-file passphrase --yes";
 }
 
 export function disasters(): void {

@@ -9,7 +9,7 @@ import { checkPlacedUploads, uploadFiles } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
 import { unreleasedSecretLines } from "../plan/secret-lines.ts";
-import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
+import { requireConfirmation, type ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { consentsOf, objectionLines } from "../plan/objections.ts";
@@ -219,6 +219,6 @@ async function printPlans(
   }
   if (objections.length > 0) throw new CommandError([...errors, ...objections, "Nothing was changed."].join("\n"));
   if (requests.some(({ forecast }) => forecast.undoneReleases))
-    await confirm("Apply the outdated checkout?", "Nothing was changed.", options);
+    await requireConfirmation("Apply the outdated checkout?", "Nothing was changed.", options);
   return requests;
 }

@@ -2,9 +2,8 @@ import { buffer } from "node:stream/consumers";
 import type { RestoreReport } from "@mesolite/api";
 import { ClientError, type ClusterClient } from "@mesolite/client";
 import { CommandError } from "../report.ts";
-import { isInteractive } from "../terminal/ask.ts";
 import { columns } from "../terminal/columns.ts";
-import { confirm } from "../terminal/confirm.ts";
+import { requireConfirmation } from "../terminal/confirm.ts";
 import { print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { timeText } from "./backup.ts";
@@ -26,8 +25,7 @@ export async function restore(client: ClusterClient, file: string | undefined, o
   const preview = await send(true);
   await print(previewText(preview));
   if (options.dryRun || preview.changes.length === 0) return;
-  if (!options.yes && !isInteractive()) throw new CommandError("Nothing was changed. To restore without a terminal, add --yes");
-  await confirm("Restore this backup?", "Nothing was changed.", options);
+  await requireConfirmation("Restore this backup?", "Nothing was changed.", options);
   // The operator has confirmed only the listed changes, and the cluster may have changed while the question was open.
   const { previousState } = await send(false, options.yes ? undefined : preview.planId).catch((error: unknown) => {
     if (!(error instanceof ClientError) || error.status !== 0 || error.isUnsent) throw error;

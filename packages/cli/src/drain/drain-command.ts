@@ -23,7 +23,7 @@ export function addDrainCommands(program: Command): void {
     .option("--move-volumes", "move persistent volumes and their apps to other machines")
     .option("--no-move-volumes", "leave the volumes, even if the drain was started with --move-volumes")
     .option("--leave-data", "start apps with a writable host path on other machines, without that data")
-    .option("-y, --yes", "do not ask any questions (the command asks only on a terminal)")
+    .option("-y, --yes", "do not ask any questions (required without a terminal, if --gone abandons data)")
     .option("--dry-run", "only show what would happen to each app")
     .option("--force", "stop instances without waiting for their replacements; with --timeout, only after the timeout")
     .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")

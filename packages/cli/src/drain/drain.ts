@@ -6,7 +6,7 @@ import type { master } from "@mesolite/wire";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import type { Task } from "../cluster/task.ts";
-import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
+import { requireConfirmation, type ConfirmOptions } from "../terminal/confirm.ts";
 import { cleanText, print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
@@ -48,7 +48,7 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
   }
   const { hostname } = agent;
   if (options.gone && plan && abandonsData(plan.evacuation))
-    await confirm(`Remove ${hostname} permanently, with this data?`, "Nothing was changed.", options);
+    await requireConfirmation(`Remove ${hostname} permanently, with this data?`, "Nothing was changed.", options);
   if (plan && plan.evacuation.remaining > 0)
     await print(`Evacuating ${hostname}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
   const wasLost = plan?.evacuation.step

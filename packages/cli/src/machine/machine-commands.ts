@@ -154,7 +154,10 @@ function addSetupOptions(command: Command): Command {
     .option("--dry-run", "with --adopt: only print the plan")
     .addOption(new Option("--undo", "with --adopt: go back to the old daemons, unless an agent has moved").conflicts("dryRun"))
     .option("--ignore-existing", "set the machine up although it has other daemons or tasks, which stay unmanaged")
-    .option("-y, --yes", "do not ask before an adoption, or before stored flags are dropped or a backup is restored")
+    .option(
+      "-y, --yes",
+      "do not ask before an adoption, or before stored flags are dropped or a backup is restored (required in a script)",
+    )
     .option("--install-packages", "install WireGuard, restic, rsync, and on a master Java and ZooKeeper, without a prompt")
     .option("--install-zookeeper", "same as --install-packages");
 }

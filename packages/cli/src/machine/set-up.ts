@@ -27,7 +27,7 @@ import { readArchive } from "../backup/read-archive.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { settingFiles } from "../settings/daemon-settings.ts";
-import { confirm } from "../terminal/confirm.ts";
+import { requireConfirmation } from "../terminal/confirm.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 import { type AdoptOptions, adoptOrUndo, checkAdoptOptions } from "./adopt.ts";
 import { announce, readyLine } from "./announce.ts";
@@ -103,7 +103,7 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
     options.installPackages ?? options.installZookeeper ?? confirmInstallation(missing);
   const confirmDroppedFlags = (dropped: readonly string[]): Promise<void> => {
     report(droppedFlagsText(dropped));
-    return confirm("Drop these flags?", unchanged, options);
+    return requireConfirmation("Drop these flags?", unchanged, options);
   };
   const request = { goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall, confirmDroppedFlags } as const;
   const isJoining = !existsSync(layout.context);
@@ -146,7 +146,7 @@ function backupFile(file: string, options: InitOptions): BackupFile {
     confirmInPlace(createdAtMs) {
       const time = new Date(createdAtMs).toISOString();
       report(`This machine becomes the only master, and keeps its volumes. The cluster's changes since ${time} are lost.`);
-      return confirm("Restore the backup?", unchanged, options);
+      return requireConfirmation("Restore the backup?", unchanged, options);
     },
   };
 }

@@ -14,27 +14,20 @@ export function addYesOption(command: Command): Command {
 }
 
 /**
- * Prompts for confirmation before data is deleted. There is no prompt without a terminal, as in a script.
- * @throws CommandError unless the operator confirms
+ * Asks before a command deletes the very data that its arguments name. In a script, those arguments are the consent.
+ * @throws CommandError if the operator declines
  */
-export function confirmDeletion(options: ConfirmOptions): Promise<void> {
-  return confirm("Delete this data permanently?", "Nothing was deleted.", options);
+export async function confirmDeletion(options: ConfirmOptions): Promise<void> {
+  if (isInteractive()) await requireConfirmation("Delete this data permanently?", "Nothing was deleted.", options);
 }
 
 /**
- * Like {@link confirm}, but a script must pass `--yes`. This is for commands that abandon data as a side effect.
+ * Asks before an effect that the arguments do not name. A script must pass `--yes`.
+ * @param outcome the message if there is no consent
  * @throws CommandError
  */
-export async function requireConfirmation(question: string, outcome: string, options: ConfirmOptions): Promise<void> {
-  if (!options.yes && !isInteractive()) throw new CommandError(`${outcome} To confirm without a terminal, add --yes`);
-  await confirm(question, outcome, options);
-}
-
-/**
- * Like {@link confirmDeletion}, with another question.
- * @param outcome the message if the operator declines
- */
-export async function confirm(question: string, outcome: string, { yes }: ConfirmOptions): Promise<void> {
-  if (yes || !isInteractive()) return;
+export async function requireConfirmation(question: string, outcome: string, { yes }: ConfirmOptions): Promise<void> {
+  if (yes) return;
+  if (!isInteractive()) throw new CommandError(`${outcome} To confirm without a terminal, add --yes`);
   if (!/^y(es)?$/i.test(await ask(`${question} [y/N] `))) throw new CommandError(`Cancelled. ${outcome}`);
 }
