@@ -65,6 +65,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   const destroy = dialog.getByRole("button", { name: "Destroy" });
   expect(await destroy.isDisabled(), "the plan must name the data first").toBe(true);
   releaseDryRun();
+  await dialog.getByRole("checkbox", { name: "Delete all its volumes" }).check();
   await dialog.getByRole("region", { name: "1 volume is deleted with its data" }).getByText(shortId(db)).waitFor();
   await destroy.click();
   await page.getByText("There are no applications yet").waitFor();

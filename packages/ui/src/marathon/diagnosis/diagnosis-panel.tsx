@@ -39,7 +39,14 @@ export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "
 
 /** A volume may need attention although all instances are running. */
 function isAboutVolume({ kind }: Cause): boolean {
-  return ["volumeNearlyFull", "volumeKeepsSize", "waitsForData", "dataOutsideVolumes", "divergedCopy"].includes(kind);
+  return [
+    "volumeNearlyFull",
+    "volumeKeepsSize",
+    "waitsForData",
+    "dataOutsideVolumes",
+    "dataOfEndedTask",
+    "divergedCopy",
+  ].includes(kind);
 }
 
 interface Props {

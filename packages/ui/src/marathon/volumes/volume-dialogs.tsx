@@ -147,6 +147,8 @@ function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperatio
       {plan.data?.map((planned) => (
         <p key={planned.volumeIds.join()}>
           <b>
+            {planned.replaces && `${texts.replaces(planned.replaces.join(", "))} `}
+            {planned.moves && `${texts.moves(planned.moves.join(", "))} `}
             {planned.backup && `${texts.usesBackup(timeText(planned.backup.time))} `}
             {planned.to !== undefined && kind !== "verify" && kind !== "download" && `${texts.goesTo(planned.to)} `}
             {planned.stops.length > 0 && texts.restarts(planned.stops.join(", "))}
