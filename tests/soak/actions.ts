@@ -6,6 +6,7 @@ import * as faults from "./faults.ts";
 import * as operations from "./operations.ts";
 import type { Random } from "./random.ts";
 import * as releases from "./releases.ts";
+import * as side from "./side-projects.ts";
 import type { Trial } from "./trial.ts";
 import * as values from "./values.ts";
 
@@ -51,6 +52,12 @@ export const actions: Readonly<Record<string, Action>> = {
   exec: operations.execByName,
   move: operations.moveVolumes,
   restore: operations.backUpAndRestore,
+  "remove-app": side.removeAppAndReturn,
+  "host-path-app": side.restartWithHostPath,
+  "missing-disk": side.waitForMissingDisk,
+  "outside-volumes": side.writeOutsideVolumes,
+  "restore-staging": side.restoreStaging,
+  "restore-stopped": side.restoreWhileStopped,
   crash: faults.crashAll,
   reboot: faults.reboot,
   "shut-down": faults.shutDown,

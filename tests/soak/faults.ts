@@ -5,6 +5,7 @@ import { faultPlan } from "../chaos/fault-plan.ts";
 import { applyFault } from "../chaos/injector.ts";
 import { managedMember } from "../chaos/managed-cluster.ts";
 import { eventually } from "../support/eventually.ts";
+import type { TestMachine } from "../support/machines/cluster-machines.ts";
 import { cutPower, team, waitMs } from "./cluster.ts";
 import { killContainer } from "./containers.ts";
 import type { Random } from "./random.ts";
@@ -18,11 +19,14 @@ export async function crashAll(trial: Trial): Promise<void> {
 }
 
 export async function reboot(trial: Trial, random: Random): Promise<void> {
-  const machine = random.pick(trial.cluster.servers);
+  await restartMachine(trial, random.pick(trial.cluster.servers));
+  await trial.expectRunning();
+}
+
+export async function restartMachine(trial: Trial, machine: TestMachine): Promise<void> {
   trial.record(`# Cut the power of the machine "${machine.name}", and start it again.`);
   await cutPower(machine);
   await waitForCluster(trial);
-  await trial.expectRunning();
 }
 
 export async function shutDown(trial: Trial, random: Random): Promise<void> {
