@@ -22,6 +22,8 @@ export const carelessUser = "carl";
 export const registry = `${testNetwork}.11:5000`;
 export const boxImage = `${registry}/box:1`;
 export const hostPath = "/var/lib/shared";
+/** A path that the team may mount, and that does not exist. */
+export const missingPath = "/var/lib/disk";
 /** Generous, because the host may be busy. Only a failing run waits this long. */
 export const waitMs = 180_000;
 const backupPath = "/run/backups";
@@ -50,7 +52,9 @@ export async function startCluster({ byName }: SoakMachines, release: string | u
   await Promise.all([laptop, master, agent].map((machine) => provision(machine, release)));
   const [welcome] = await Promise.all([master.setUp("init"), startRegistry(laptop)]);
   const { agentToken, login } = parseInitOutput(welcome);
-  await master.run(`mesolite team add ${team} --host-path ${hostPath}; mesolite team add careless --limit disk=200MB`);
+  await master.run(
+    `mesolite team add ${team} --host-path ${hostPath} --host-path ${missingPath}; mesolite team add careless --limit disk=200MB`,
+  );
   const addDeployers = async (): Promise<void> => {
     for (const name of [carelessUser, ...deployers]) {
       const { password } = await master.json<{ password: string }>(
@@ -92,7 +96,9 @@ async function provision(machine: TestMachine, release: string | undefined): Pro
   // Retained volumes reserve much more disk than they use.
   machine.resources += ";disk:1000000";
   await machine.install(release);
-  await machine.run(`mkdir -p /etc/docker ${hostPath}; echo '{"insecure-registries":["${registry}"]}' > /etc/docker/daemon.json`);
+  await machine.run(
+    `mkdir -pm 777 ${hostPath}; mkdir -p /etc/docker; echo '{"insecure-registries":["${registry}"]}' > /etc/docker/daemon.json`,
+  );
   await startServices(machine);
 }
 

@@ -1,6 +1,6 @@
 // The actions on a second project or app of the same team. It keeps its own data, and the tested project stays as it is.
 import { eventually } from "../support/eventually.ts";
-import { boxImage, curlCommand, hostPath, waitMs } from "./cluster.ts";
+import { boxImage, curlCommand, hostPath, missingPath, waitMs } from "./cluster.ts";
 import { containersOf, killContainer, runIn } from "./containers.ts";
 import { serviceOf } from "./edits.ts";
 import { restartMachine } from "./faults.ts";
@@ -100,12 +100,13 @@ export async function restartWithHostPath(trial: Trial, random: Random): Promise
 
 export async function waitForMissingDisk(trial: Trial, random: Random): Promise<void> {
   await using side = new SideProject(trial, random);
-  const source = random.word(`${hostPath}/disk`);
-  const volumes = [{ type: "bind", source, target: "/data", bind: { create_host_path: false } }];
+  const onServers = (command: string) => Promise.all(trial.cluster.servers.map((machine) => machine.run(command)));
+  await onServers(`rm -rf ${missingPath}`);
+  const volumes = [{ type: "bind", source: missingPath, target: "/data", bind: { create_host_path: false } }];
   await trial.run(`${side.applying({ volumes })} --no-wait`);
-  await side.explains(new RegExp(`${source} does not exist`));
-  trial.record(`# On the machines, create ${source}/mounted.`);
-  for (const machine of trial.cluster.servers) await machine.run(`mkdir ${source} && echo yes > ${source}/mounted`);
+  await side.explains(new RegExp(`${missingPath} does not exist`));
+  trial.record(`# On the machines, create ${missingPath}/mounted.`);
+  await onServers(`mkdir ${missingPath} && echo yes > ${missingPath}/mounted`);
   await side.expectContent("/data/mounted", "yes");
   await trial.expectUnchanged();
 }
@@ -138,7 +139,7 @@ export async function writeOutsideVolumes(trial: Trial, random: Random): Promise
 
 /** Staging reads a volume of the tested project. */
 export async function restoreStaging(trial: Trial, random: Random): Promise<void> {
-  const shared = serviceOf(trial.project, "db").mounts.find(({ kind }) => kind === "named");
+  const shared = serviceOf(trial.project, "db").mounts.find(({ kind }) => kind === "named" || kind === "byHostName");
   if (!shared) return;
   await using side = new SideProject(trial, random);
   const volumes = { data: {}, production: { name: `${trial.group}/${shared.source}` } };
