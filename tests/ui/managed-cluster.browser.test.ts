@@ -125,6 +125,7 @@ async function mockClusterApi() {
     const { role, joinTokens, users } = api;
     if (route.startsWith("GET /settings")) return { settings, unknown: [], changes: [failedChange] };
     if (route.startsWith("POST /frameworks")) return { name: "chronos", files: { "env.sh": "", secret: "s" }, notes: [] };
+    if (route === "GET /teams") return { teams: [{ name: "blog" }, { name: "shop" }] };
     if (route === "GET /status") return status;
     if (route === "GET /addresses?machines=true") return { machines: [{ name: "birch", ip: "127.0.0.1" }] };
     return route === "GET /backups"
@@ -171,8 +172,11 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   await page.getByRole("button", { name: "Add a user" }).click();
   await dialog.getByLabel("User name").fill("ann");
   await dialog.getByLabel("Role").selectOption("deployer");
+  await dialog.getByLabel("Groups").fill("/shop/web, blgo");
+  await press("Add");
+  const mistyped = dialog.getByText("The team blgo does not exist. Use one of the teams (blog, shop)");
+  const problems = [...(await checkAppearance(page, "managed-cluster-user", mistyped))];
   await dialog.getByLabel("Groups").fill("/shop, /blog");
-  const problems = [...(await checkAppearance(page, "managed-cluster-user", dialog))];
   await press("Add");
   expect(await dialog.getByLabel("Password").inputValue()).toBe("PASSWORD");
   await press("Done");
