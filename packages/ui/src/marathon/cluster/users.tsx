@@ -5,6 +5,7 @@ import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
+import { requireTeams } from "../teams/require-teams.ts";
 import { useAction } from "../use-action.ts";
 import { Choice, ConfirmRemoval, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
@@ -101,6 +102,7 @@ function AddUser({ close }: { close: () => void }): ReactNode {
   const [password, setPassword] = useState<string>();
   const hasGroups = role === "deployer" || role === "framework";
   const add = useAction(async () => {
+    if (hasGroups) await requireTeams(wordsOf(groups));
     const scope = hasGroups && { groups: wordsOf(groups), ...(runAs.trim() !== "" && { runAs: wordsOf(runAs) }) };
     setPassword((await cluster.addUser({ name: name.trim(), role, ...scope })).password);
   });

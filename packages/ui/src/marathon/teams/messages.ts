@@ -8,6 +8,8 @@ const own = catalogue({
     team: "Team",
     teamName: "Name",
     noTeam: "There are no teams. A team is a top-level group with a quota and a policy.",
+    noSuchTeam: (name: string, all: string) =>
+      `The team ${name} does not exist. ${all ? `Use one of the teams (${all}), or add` : "Add"} it on the Teams page first.`,
     teamMembers: "Members",
     teamResources: { cpus: "CPUs", mem: "Memory", disk: "Disk", gpus: "GPUs" },
     usedOfLimit: (used: string, limit: string) => `${used} of ${limit}`,
@@ -53,6 +55,7 @@ const own = catalogue({
     team: "团队",
     teamName: "名称",
     noTeam: "还没有团队。团队是带有配额和策略的顶级应用组。",
+    noSuchTeam: (name, all) => `团队 ${name} 不存在。请${all ? `使用现有团队（${all}），或` : ""}先在“团队”页面添加它。`,
     teamMembers: "成员",
     teamResources: { cpus: "CPU", mem: "内存", disk: "磁盘", gpus: "GPU" },
     usedOfLimit: (used: string, limit: string) => `${used} / ${limit}`,
