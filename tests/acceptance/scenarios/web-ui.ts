@@ -122,7 +122,8 @@ export function webUi(): void {
     const sessions = await on.laptop.json<{ id: string; user: string; client: string }[]>("mesolite session list --json");
     for (const { id, user, client } of sessions)
       if (user === "ann" && client === "browser") await asAdmin(`session revoke ${id}`);
-    await page.getByRole("link", { name: "Jobs" }).first().click();
+    // Any request shows the end of the session to the page, unless one of its own already has.
+    await page.evaluate(() => void fetch("../v2/info")).catch(() => {});
     await page.getByText("Your session has ended").waitFor();
     await fillLogin(page, "admin", welcome.password);
     await page.getByRole("button", { name: "Log out" }).waitFor();
