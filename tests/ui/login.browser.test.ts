@@ -200,6 +200,7 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
       const cli = a.start(asUser("ann", `NODE_EXTRA_CA_CERTS=root.pem exec mesolite login ${words} --sso`));
       await cli.waitForOutput("state=", 60_000);
       await page.goto(/https:\/\/127\S+/.exec(cli.output())[0]);
+      await page.getByRole("button", { name: "Continue" }).click(); // A lasting refresh token needs the person's consent.
       await cli.exited(60_000);
       return cli.output();
     };
