@@ -1,7 +1,7 @@
 import { type Draft, fieldsOf, type Form } from "./form-fields.ts";
 
 /**
- * What the user has typed into a form. The definition is derived from it anew after each keystroke, so a text that the field only
+ * What the user has typed into a form. The definition is derived from it again after each keystroke, so a text that the field only
  * passes through leaves no trace. For example, emptying a schedule in order to retype it does not drop its time zone.
  */
 export interface FormInput {
