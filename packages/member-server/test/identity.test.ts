@@ -112,6 +112,8 @@ test("init --restore keeps the identity of a machine, and repeating it loses no 
   await b.setUpAgain({ goal });
   expect(b.state).toMatchObject({ machines: [{ ...own, role: "master", agentId: "agent-of-b" }], lostAgentIds: ["agent-of-a"] });
   await run(b);
+  await expect(b.client().whoami()).rejects.toMatchObject({ code: "suspended" });
+  await b.client(JSON.parse(b.read("context"))).call("POST /resume", { body: { all: true } });
   await b.client().removeMachine("a");
   expect([...cluster.goneAgents]).toEqual(["agent-of-a"]);
   await expect.poll(() => b.state.droppedMachines).toEqual([]);
