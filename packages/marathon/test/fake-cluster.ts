@@ -429,7 +429,12 @@ export class FakeCluster {
         this.logs.push(effect.message);
         return;
       case "publish":
-        this.published.push({ type: effect.eventType, data: JSON.parse(eventJson(effect)), about: effect.about });
+        this.published.push({
+          type: effect.eventType,
+          data: JSON.parse(eventJson(effect)),
+          about: effect.about,
+          requester: effect.requester,
+        });
         checkEvent(this.published.at(-1)?.data);
         return;
       case "reply":

@@ -1,5 +1,6 @@
 /** Responses and events do not name apps, pods or jobs that the caller may not view. */
 import { expect, it } from "vitest";
+import { receivesEvent } from "../src/events/event-types.ts";
 import { viewOf } from "../src/permissions/permissions.ts";
 import { sleepApp } from "./fake-cluster.ts";
 import { allow, teamRules, teams, type Teams } from "./teams.ts";
@@ -12,6 +13,9 @@ const job = (id: string, ...parents: string[]) => ({
 });
 const external = { name: "data", provider: "dvdi", options: { "dvdi/driver": "local" } };
 const withVolume = { container: { docker: { image: "db" }, volumes: [{ containerPath: "/data", mode: "RW", external }] } };
+
+const receivedBy = (c: Teams["c"], principal: string) =>
+  c.published.filter((event) => receivesEvent(event, viewOf(c.marathon.state, { principal }), principal));
 
 function withHiddenApp(members?: object): Teams {
   const t = teams(members);
@@ -85,10 +89,36 @@ it("an explanation does not name the app that a deployment waits for", () => {
 it("the event for a rejected change does not name them", () => {
   const { c, otto } = withHiddenApp({ delete_apps: [] });
   expect(otto("DELETE", "/v2/groups/ops").json.message).toContain(hidden);
-  const sees = viewOf(c.marathon.state, { principal: "ann" });
-  const received = c.published.filter(({ about }) => about.every(sees));
-  expect(received.map(({ type }) => type)).toContain("group_change_failed");
-  expect(JSON.stringify(received)).not.toContain("takeover");
+  const failed = c.published.filter(({ type }) => type === "group_change_failed");
+  expect([failed.length, JSON.stringify(failed)]).toEqual([1, expect.not.stringContaining("takeover")]);
+  expect(JSON.stringify(receivedBy(c, "ann"))).not.toContain("takeover");
+});
+
+it("events and the history of the root group name no user, address or callback of another team", () => {
+  const everyone = [{ principals: { type: "ANY" }, parts: { values: ["events"] } }];
+  const { c, ann, otto, olga } = teams({ view_marathon: everyone, update_marathon: everyone });
+  olga("POST", "/v2/groups", { id: "/", groups: [{ id: "/eng" }, { id: "/ops" }] });
+  olga("POST", "/v2/eventSubscriptions?callbackUrl=http://127.0.0.1:1/hook");
+  for (const [send, principal, team] of [
+    [ann, "ann", "eng"],
+    [otto, "otto", "ops"],
+  ] as const) {
+    c.dispatch({ kind: "eventStreamAttached", remoteAddress: `laptop-of-${principal}`, principal });
+    expect(send("POST", "/v2/apps", sleepApp(`/${team}/web`)).status).toBe(201);
+    expect(send("PUT", `/v2/apps/${team}/web`, { cpus: 0.2 }).status).toBe(409);
+    c.advance(20_000);
+    expect(send("POST", "/v2/groups", { id: `/${team}/empty` }).status).toBe(201);
+    c.advance(20_000);
+  }
+  const history = (send) => send("GET", "/v2/groups/versions?embed=history").text;
+  expect(JSON.stringify(receivedBy(c, "ann")) + history(ann)).not.toMatch(/otto|hook/);
+  const own = receivedBy(c, "ann").filter(({ data }) => data.principal === "ann" || data.remoteAddress);
+  expect(own.map(({ type }) => type)).toEqual(
+    expect.arrayContaining(["event_stream_attached", "group_change_success", "group_change_failed", "deployment_success"]),
+  );
+  expect([history(ann), history(olga)]).toEqual([expect.stringContaining("ann"), expect.stringContaining("otto")]);
+  expect(receivedBy(c, "olga")).toEqual(c.published);
+  expect([ann, olga].map((send) => send("GET", "/v2/eventSubscriptions").status)).toEqual([403, 200]);
 });
 
 it("a callback receives all events, so adding one needs the permission to view all apps", () => {

@@ -313,3 +313,18 @@ test.each([1, 2])("in random launches, only allowed tasks start and only their t
       expect(access).toEqual(Array(3).fill(teams.includes(expected.get(id) ?? "")));
     }
 });
+
+test("the member of a team sees neither the frameworks of another team nor their metrics", () => {
+  const world = newWorld();
+  const { id } = join(world);
+  const { rules, ...rest } = aclsOf();
+  const view_roles = [{ principals: ["ann"], objects: ["data"] }];
+  const isShownTo = (principal: string): boolean[] =>
+    ["/state", "/state-summary", "/frameworks", "/metrics/snapshot", "/metrics/prometheus"].map((path) => {
+      const viewer = new Viewer({ ...rest, rules: { ...rules, view_roles, get_endpoints: rules.view_frameworks } }, principal);
+      const text = textOf(replyOf(requestOf(`GET ${path}`), contextOf(world.state, { viewer })).body);
+      return text.includes(id) || /[/_"]etl[/_"]|roles[/_]data/.test(text);
+    });
+  expect(isShownTo("bob")).toEqual([false, false, false, false, false]);
+  for (const principal of ["ann", "monitoring"]) expect(isShownTo(principal)).toEqual([true, true, true, true, true]);
+});
