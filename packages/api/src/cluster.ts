@@ -140,6 +140,7 @@ const warningSchema = object({
   text: string("The problem and its remedy."),
   machine: string("The name of the machine that has the problem.").optional(),
   part: string("The part of that machine: the name of a daemon, `docker`, `disk` or `network`.").optional(),
+  team: string("The team that the text is about. The members of other teams do not get the warning.").optional(),
 });
 export type ClusterWarning = Infer<typeof warningSchema>;
 

@@ -161,12 +161,12 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     streamEvents: withinShare(
       maxEventStreams,
       caller,
-      withEvents((request, sees) => subscribe(parts, request, sees)),
+      withEvents((request, sees) => subscribe(parts, request, sees, caller(request).principal)),
     ),
-    listRecentEvents: withEvents(({ query }, sees) => ({
+    listRecentEvents: withEvents((request, sees) => ({
       status: 200,
       contentType: "application/json",
-      body: parts.events.recent.toJson(sees, query.getAll("event_type")),
+      body: parts.events.recent.toJson(sees, request.query.getAll("event_type"), caller(request).principal),
     })),
     getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
     watchServices: (request) => (request.query.has("kind") ? watch : observe)(request),
@@ -322,11 +322,16 @@ function toResponse({
   return type === undefined ? response : { ...response, contentType: type };
 }
 
-function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: CanView): HttpResponse | typeof taken {
+function subscribe(
+  parts: MarathonHttpParts,
+  request: HttpRequest,
+  sees: CanView,
+  principal?: string,
+): HttpResponse | typeof taken {
   const accepts = request.headers.accept ?? "";
   if (!accepts.includes("text/event-stream")) return errorResponse(405, "methodNotAllowed", "Method Not Allowed");
   const headers = { "X-Marathon-Leader": parts.options.core.leaderUrl, ...corsHeaders(parts.options, request.raw) };
-  parts.events.attach(request, headers, sees);
+  parts.events.attach(request, headers, sees, principal);
   return taken;
 }
 

@@ -142,10 +142,10 @@ export class MarathonTerm implements Term {
     this.#events = new EventBus({
       term: randomUUID(),
       maxWaitingFrames: options.eventStreamFrames,
-      onAttached: (remoteAddress) => this.#feed({ kind: "eventStreamAttached", remoteAddress }),
-      onDetached: (remoteAddress, isSlow) => {
+      onAttached: (remoteAddress, principal) => this.#feed({ kind: "eventStreamAttached", remoteAddress, principal }),
+      onDetached: (remoteAddress, isSlow, principal) => {
         if (isSlow) peerLog.write(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
-        this.#feed({ kind: "eventStreamDetached", remoteAddress });
+        this.#feed({ kind: "eventStreamDetached", remoteAddress, principal });
       },
     });
     this.#services = new ServiceFeed({

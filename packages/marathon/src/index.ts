@@ -30,7 +30,7 @@ export { contentOrderOf } from "./api/volume-operations.ts";
 export { type TransferOrder, usesRepository } from "./model/volume-operation.ts";
 export { errorResponseOf } from "./refusal.ts";
 export { holderOf } from "./model/reservation.ts";
-export { eventJson, type PublishedEvent } from "./events/event-types.ts";
+export { eventJson, type PublishedEvent, receivesEvent } from "./events/event-types.ts";
 export { eventTypes, type JobEventType, type MarathonEventType, optInEventTypes } from "./events/event-types.ts";
 export { forbiddenFile, forbiddenSandboxes, canViewStatistics } from "./permissions/agent-files.ts";
 export { forbidden, type MarathonAction, type CanView, viewOf, type Caller } from "./permissions/permissions.ts";

@@ -172,9 +172,13 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
     case "certificatesChecked":
       return onCertificatesChecked(turn, event);
     case "eventStreamAttached":
-      return turn.publish("event_stream_attached", { remoteAddress: event.remoteAddress });
+      return turn.onBehalfOf(event.principal, () =>
+        turn.publish("event_stream_attached", { remoteAddress: event.remoteAddress }),
+      );
     case "eventStreamDetached":
-      return turn.publish("event_stream_detached", { remoteAddress: event.remoteAddress });
+      return turn.onBehalfOf(event.principal, () =>
+        turn.publish("event_stream_detached", { remoteAddress: event.remoteAddress }),
+      );
     case "watchOpened":
       return onWatchOpened(turn, event.watcher);
     case "watchClosed":

@@ -73,8 +73,8 @@ export type MarathonEvent =
       /** If present, it replaces all earlier problems. */
       readonly passwordProblems?: readonly (readonly [secret: string, problem: string])[] | undefined;
     }
-  | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
-  | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string }
+  | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string; readonly principal?: string | undefined }
+  | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string; readonly principal?: string | undefined }
   /** A client has opened a service watch stream. `watcher` is absent if the client only observes. */
   | { readonly kind: "watchOpened"; readonly watcher?: IdentifiedWatcher | undefined }
   | { readonly kind: "watchClosed"; readonly watcherId: string }

@@ -5,6 +5,7 @@ import type { MarathonEventType } from "./events/event-types.ts";
 import type { MarathonEffect, MarathonTimer } from "./messages.ts";
 import type { Instance } from "./model/instance.ts";
 import { jobPath } from "./runspec/job/run-spec.ts";
+import { allApps } from "./runspec/root.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
 import { appsPerSlice } from "./slices.ts";
 import type { MarathonState } from "./state/marathon-state.ts";
@@ -158,12 +159,19 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
 
   /**
    * Publishes an event, adding its type and timestamp.
-   * @param appId the affected app, if the fields do not name it; an event without an app goes to all subscribers
+   * @param about the affected apps, if the fields do not name one. Without any, an event goes to all subscribers, unless a client
+   * has caused it: other teams must not learn that client's name or address
    */
-  publish<T extends MarathonEventType>(eventType: T, fields: EventFields<T> & EventSubject, appId = appIn(fields)): void {
+  publish<T extends MarathonEventType>(
+    eventType: T,
+    fields: EventFields<T> & EventSubject,
+    about: string | readonly string[] | undefined = appIn(fields),
+  ): void {
     const principal = eventsOfRequests.has(eventType) ? this.#principal : undefined;
     const json = JSON.stringify({ ...fields, principal, eventType, timestamp: this.timestamp });
-    this.effects.push({ kind: "publish", eventType, json, about: appId === undefined ? [] : [appId] });
+    if (about === undefined && (eventsOfRequests.has(eventType) || "remoteAddress" in fields))
+      this.effects.push({ kind: "publish", eventType, json, about: [allApps], requester: this.#principal });
+    else this.effects.push({ kind: "publish", eventType, json, about: typeof about === "string" ? [about] : (about ?? []) });
   }
 
   /**

@@ -13,7 +13,7 @@ export * from "./removal.ts";
 export * from "./repair-plan.ts";
 export * from "./rotation/index.ts";
 export * from "./standing.ts";
-export { isWithinGroup, mayActForTeam, teamNameOf, teamNamesOf, teamsOf } from "./team-groups.ts";
+export { isWithinGroup, mayActForTeam, teamNameOf, teamNamesOf, teamsOf, visibleTo } from "./team-groups.ts";
 export * from "./teams.ts";
 export * from "./voters.ts";
 export * from "./upgrade/index.ts";

@@ -23,6 +23,14 @@ export function mayActForTeam({ role, groups }: Pick<Whoami, "role" | "groups">,
   return role === "admin" || (role === "deployer" && team !== undefined && groups.includes(`/${team}`));
 }
 
+/** Leaves out the warnings or problems of other teams. */
+export function visibleTo<T extends { readonly team?: string | undefined }>(
+  caller: Pick<Whoami, "role" | "groups">,
+  all: readonly T[],
+): T[] {
+  return all.filter(({ team }) => team === undefined || caller.role === "viewer" || mayActForTeam(caller, team));
+}
+
 export function isWithinGroup(id: string, group: string): boolean {
   return id === group || id.startsWith(`${group}/`);
 }

@@ -2,6 +2,7 @@ import type { ClusterStatus, ClusterWarning, Machine, MachineReport, Volume } fr
 import { spanText } from "@mesolite/base";
 import { type AgentLink, agentLinkOf, type AgentObservation, machineHealth } from "./machine-health.ts";
 import { unreachableWarnings } from "./network/network-status.ts";
+import { teamNameOf } from "./team-groups.ts";
 
 const dayMs = 86_400_000;
 const skewWarningMs = 5_000;
@@ -91,7 +92,7 @@ export function droppedWarnings(
     if (app === undefined) return [];
     const problem = `${name} was dropped by a recovery or a restore, and has volumes of ${app}${others.length > 0 ? ` and ${others.length} more` : ""}`;
     const repair = `Run \`mesolite join\` on it to return it with its volumes. If it is lost for good, run \`mesolite cluster remove ${name}\``;
-    return [{ code: "machineDropped", machine: name, text: `${problem}. ${repair}` }];
+    return [{ code: "machineDropped", machine: name, team: teamNameOf(app), text: `${problem}. ${repair}` }];
   });
 }
 

@@ -1,4 +1,4 @@
-import { userOf, type Viewer } from "@mesolite/http-api";
+import type { Viewer } from "@mesolite/http-api";
 import { tasksOf } from "../state/executor-table.ts";
 import type { ViewOptions, ShownExecutor } from "./executor-view.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
@@ -27,7 +27,7 @@ export interface AgentSnapshot extends ViewOptions {
 export function snapshotAgent(state: AgentState, viewer: Viewer): AgentSnapshot {
   const shown = (frameworks: ReadonlyMap<string, FrameworkRecord>): readonly FrameworkSnapshot[] =>
     [...frameworks.values()]
-      .filter(({ info }) => viewer.may("view_frameworks", userOf(info.user)))
+      .filter(({ info }) => viewer.seesFramework(info))
       .map((framework) => filterExecutors(state, viewer, snapshotFramework(framework)));
   return {
     launcherDir: state.config.launcherDir,

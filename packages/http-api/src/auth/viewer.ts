@@ -1,6 +1,8 @@
+import type { FrameworkInfo } from "@mesolite/wire";
 import { type AclAction, aclActionNames, aclActions } from "./acl-actions.ts";
 import { type Acls, allowsAll, allowsSome, coversPrincipal, decide, denialMessage } from "./decide.ts";
-import { scopeMatcher, type TaskScope } from "./task-scope.ts";
+import { scopeMatcher, type TaskScope, teamOf } from "./task-scope.ts";
+import { userOf } from "./users.ts";
 
 /** The cache size limit per action. A limit is needed because frameworks choose their own users and roles. */
 const maxCached = 10_000;
@@ -50,6 +52,17 @@ export class Viewer {
   /** Whether the decision for a task depends on more than its user. */
   usesScopes(action: AclAction): boolean {
     return this.#scopedRulesOf(action).length > 0;
+  }
+
+  /** Whether the principal may view only the tasks of certain groups or roles, as the member of a team does. */
+  get isConfined(): boolean {
+    return this.usesScopes("view_tasks");
+  }
+
+  /** The member of a team needs `view_frameworks` for Marathon's framework, which must not reveal those of other teams. */
+  seesFramework(framework: Pick<FrameworkInfo, "user" | "labels">): boolean {
+    const [user, role] = [userOf(framework.user), this.isConfined ? teamOf(framework) : undefined];
+    return this.may("view_frameworks", user) && (role === undefined || this.may("view_tasks", user, { role }));
   }
 
   /** Returns the principal's rules up to the last one that lists a group or a role. */

@@ -1,4 +1,4 @@
-import { eventJson, optInEventTypes, type PublishedEvent, type CanView } from "@mesolite/marathon";
+import { eventJson, optInEventTypes, type PublishedEvent, type CanView, receivesEvent } from "@mesolite/marathon";
 import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeartbeat } from "@mesolite/net";
 import { classicEventJson, isClassicRequest } from "../http/classic-api.ts";
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
@@ -8,9 +8,9 @@ export interface EventBusOptions {
   readonly term: string;
   /** Maximum number of events buffered for a slow subscriber. The stream is closed beyond that. */
   readonly maxWaitingFrames: number;
-  readonly onAttached: (remoteAddress: string) => void;
+  readonly onAttached: (remoteAddress: string, principal: string | undefined) => void;
   /** @param isSlow whether the stream was closed because too many events were buffered */
-  readonly onDetached: (remoteAddress: string, isSlow: boolean) => void;
+  readonly onDetached: (remoteAddress: string, isSlow: boolean, principal: string | undefined) => void;
 }
 
 interface Subscriber {
@@ -18,6 +18,7 @@ interface Subscriber {
   /** The requested event types. Empty means all types except job events. */
   readonly types: ReadonlySet<string>;
   readonly sees: CanView;
+  readonly principal: string | undefined;
   readonly toJson: typeof eventJson;
 }
 
@@ -37,7 +38,7 @@ export class EventBus {
    * missed.
    * @param sees whether the subscriber may view an app. The subscriber receives events only about apps that it may view.
    */
-  attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: CanView): void {
+  attach(request: HttpRequest, headers: Readonly<Record<string, string>>, sees: CanView, principal?: string): void {
     const { maxWaitingFrames, onAttached, onDetached } = this.#options;
     const stream = openEventStream(request.response, {
       contentType: "text/event-stream",
@@ -46,15 +47,15 @@ export class EventBus {
       heartbeat: sseHeartbeat,
       onClose: (reason) => {
         this.#subscribers.delete(subscriber);
-        onDetached(request.remoteAddress, reason === "slow");
+        onDetached(request.remoteAddress, reason === "slow", principal);
       },
     });
     const toJson = isClassicRequest(request) ? classicEventJson : eventJson;
-    const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees, toJson };
+    const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees, principal, toJson };
     this.#subscribers.add(subscriber);
     const missed = this.#missedBy(subscriber, request.headers["last-event-id"]?.toString());
     if (missed !== "") stream.send(missed); // Send the missed events as one frame, because separate frames could exceed the buffer limit.
-    onAttached(request.remoteAddress);
+    onAttached(request.remoteAddress, principal);
   }
 
   publish(published: PublishedEvent): void {
@@ -89,7 +90,7 @@ export class EventBus {
   }
 }
 
-function wants({ types, sees }: Subscriber, { event: { eventType, about } }: RecentEvent): boolean {
-  const isOfType = types.size === 0 ? !optInEventTypes.some((type) => type === eventType) : types.has(eventType);
-  return isOfType && about.every(sees);
+function wants({ types, sees, principal }: Subscriber, { event }: RecentEvent): boolean {
+  const isOfType = types.size === 0 ? !optInEventTypes.some((type) => type === event.eventType) : types.has(event.eventType);
+  return isOfType && receivesEvent(event, sees, principal);
 }

@@ -1,4 +1,4 @@
-import { eventJson, type PublishedEvent, type CanView } from "@mesolite/marathon";
+import { eventJson, type PublishedEvent, type CanView, receivesEvent } from "@mesolite/marathon";
 
 /** The maximum number of buffered events. That covers one night in a quiet cluster, or the last few minutes in a busy one. */
 const maxEvents = 1000;
@@ -47,9 +47,9 @@ export class RecentEvents {
   }
 
   /** Returns the events that the caller may view as a JSON array, oldest first. */
-  toJson(sees: CanView, types: readonly string[] = []): string {
+  toJson(sees: CanView, types: readonly string[] = [], principal?: string): string {
     const seen = this.#events.filter(
-      ({ event }) => (types.length === 0 || types.includes(event.eventType)) && event.about.every(sees),
+      ({ event }) => (types.length === 0 || types.includes(event.eventType)) && receivesEvent(event, sees, principal),
     );
     return `[${seen.map(({ event }) => eventJson(event)).join(",")}]`;
   }

@@ -16,10 +16,12 @@ const maxUrls = 100;
 const notRunning =
   "http event callback system is not running on this Marathon instance: start it with --event_subscriber http_callback";
 
-export const listCallbacks: Read = ({ config, callbackUrls }) =>
-  config.takesCallbacks
-    ? json<CallbackList>({ callbackUrls: [...callbackUrls] })
-    : errorResponse(400, "featureDisabled", notRunning);
+export const listCallbacks: Read = (state, _params, request) => {
+  if (!state.config.takesCallbacks) return errorResponse(400, "featureDisabled", notRunning);
+  // With its URL, a client could send false events about other apps to a callback.
+  const refusal = forbiddenToViewAll(state, request);
+  return refusal ? refusalResponse(refusal) : json<CallbackList>({ callbackUrls: [...state.callbackUrls] });
+};
 
 export const addCallback: Write = (turn, _params, request) =>
   changeCallbacks(turn, request, (urls, url) => {

@@ -2,11 +2,11 @@ import type { AppList } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { rootAt } from "../deployments/old-root.ts";
 import type { Refusal } from "../refusal.ts";
-import { forbidden, visibleRoot, type Caller } from "../permissions/permissions.ts";
+import { forbidden, viewOf, visibleRoot, type Caller } from "../permissions/permissions.ts";
 import { canViewOutput } from "../permissions/agent-files.ts";
 import { appsOf } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
-import type { Root } from "../runspec/root.ts";
+import { type Root, subjectsOf } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalResponse } from "./responses.ts";
@@ -56,7 +56,10 @@ export const listGroupVersions: Read = (state, [path = "/"], request) => {
   if (!visible.ok) return refusalResponse(visible.error);
   const versions = versionsOf(state, id).reverse();
   if (!request.query["embed"]?.includes("history")) return json(versions);
-  return json({ versions, history: versions.map((version) => ({ version, principal: state.authors.of(version) })) });
+  const canView = viewOf(state, request);
+  const seen = new Set(state.rootVersions.flatMap(({ version, change }) => (subjectsOf(change).some(canView) ? version : [])));
+  const history = versions.map((version) => ({ version, principal: seen.has(version) ? state.authors.of(version) : undefined }));
+  return json({ versions, history });
 };
 
 /** Returns the root versions that changed something inside the group, oldest first. */

@@ -1,6 +1,6 @@
 import { isComposeService } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
-import type { Root, RootChange } from "../runspec/root.ts";
+import { type Root, type RootChange, subjectsOf } from "../runspec/root.ts";
 import { markServiceChanged } from "../state/service-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
@@ -32,7 +32,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   }
   state.projects.follow(turn, change);
   keepRootVersion(turn, after.version, change, encoded.rootVersion);
-  turn.publish("group_change_success", { groupId: "/", version: after.version });
+  turn.publish("group_change_success", { groupId: "/", version: after.version }, subjectsOf(change));
 }
 
 /** Publishes events for the health checks that a change adds or removes. */

@@ -56,8 +56,19 @@ export interface PublishedEvent {
    * serializes them only if there is a subscriber.
    */
   readonly json: string | { readonly fields: Readonly<Record<string, unknown>>; readonly timestamp: string };
-  /** The IDs of the affected apps. Only subscribers that may view all of them receive the event. */
+  /** The IDs of the affected apps or groups. Only subscribers that may view all of them receive the event. */
   readonly about: readonly string[];
+  /** The principal that has caused the event, and receives it in any case. */
+  readonly requester?: string | undefined;
+}
+
+/** @param canView whether the subscriber may view an app */
+export function receivesEvent(
+  { about, requester }: PublishedEvent,
+  canView: (id: string) => boolean,
+  principal?: string,
+): boolean {
+  return (requester !== undefined && requester === principal) || about.every(canView);
 }
 
 /** Returns the event as one line of JSON, as subscribers receive it. */

@@ -1,4 +1,5 @@
 import { affectedApps, type Deployment, type DeploymentPlan, type DeploymentStep, stepJson } from "../model/deployment.ts";
+import { subjectsOf } from "../runspec/root.ts";
 import type { Turn } from "../turn.ts";
 
 /**
@@ -19,6 +20,12 @@ function planFields(plan: DeploymentPlan): string {
   return `"plan":${planText(plan)}${plan.principal === undefined ? "" : `,"principal":${JSON.stringify(plan.principal)}`}`;
 }
 
+/** A deployment that changes only groups has no app. */
+function subjectsOfPlan(plan: DeploymentPlan): readonly string[] {
+  const apps = affectedApps(plan);
+  return apps.length > 0 ? apps : subjectsOf(plan.change);
+}
+
 function cached(key: DeploymentPlan | DeploymentStep, make: () => string): string {
   const known = jsonCache.get(key);
   if (known !== undefined) return known;
@@ -32,12 +39,12 @@ export function publishStep(turn: Turn, eventType: "deployment_info" | "deployme
   turn.publishText(
     eventType,
     `${planFields(deployment.plan)},"currentStep":${jsonCache.get(step) ?? JSON.stringify(stepJson(step))}`,
-    affectedApps(deployment.plan),
+    subjectsOfPlan(deployment.plan),
   );
 }
 
 export function publishSucceeded(turn: Turn, plan: DeploymentPlan): void {
-  turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},${planFields(plan)}`, affectedApps(plan));
+  turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},${planFields(plan)}`, subjectsOfPlan(plan));
 }
 
 /**
@@ -50,5 +57,5 @@ export interface CancelReason {
 
 export function publishFailed(turn: Turn, plan: DeploymentPlan, { code, message }: CancelReason): void {
   const text = `"id":${JSON.stringify(plan.id)},${planFields(plan)},"reason":${JSON.stringify(message)},"reasonCode":"${code}"`;
-  turn.publishText("deployment_failed", text, affectedApps(plan));
+  turn.publishText("deployment_failed", text, subjectsOfPlan(plan));
 }

@@ -3,7 +3,7 @@ import { jobIdOfApp } from "@mesolite/api/job-id";
 import { type AclAction, allowsAll, decide, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
 import { ancestorsOf, isRunSpecId, parentId } from "../runspec/path-id.ts";
-import { newRoot, type Root } from "../runspec/root.ts";
+import { allApps, newRoot, type Root } from "../runspec/root.ts";
 import type { AppAccess } from "../runspec/service/validate-claims.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -40,8 +40,8 @@ export function aclIdOf(id: string): string {
 export function forbiddenToViewAll(state: AclState, caller: Caller): Forbidden | undefined {
   const named = (state.config.acls?.rules.view_apps ?? []).flatMap(({ objects }) => (typeof objects === "string" ? [] : objects));
   const canView = viewOf(state, caller);
-  if (["/%", ...named].every((id) => id === "/" || canView(id))) return undefined;
-  return { kind: "forbidden", message: denialMessage({ principal: caller.principal, action: "view_apps", object: "/%" }) };
+  if ([allApps, ...named].every((id) => id === "/" || canView(id))) return undefined;
+  return { kind: "forbidden", message: denialMessage({ principal: caller.principal, action: "view_apps", object: allApps }) };
 }
 
 /** Returns the root group filtered to what the caller may view. The ancestors of visible apps and groups are included. */

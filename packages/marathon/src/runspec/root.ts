@@ -128,6 +128,17 @@ export interface RootChange {
   readonly groups: Readonly<Record<string, { readonly before: GroupNode | null; readonly after: GroupNode | null }>>;
 }
 
+/** The ID that only a rule for all apps matches. */
+export const allApps = "/%";
+
+/** Returns what a client must be able to view in order to learn who made a change. The result is never empty. */
+export function subjectsOf({ apps, groups }: RootChange): readonly string[] {
+  const [appIds, groupIds] = [Object.keys(apps), Object.keys(groups).filter((id) => id !== "/")];
+  const parents = new Set(groupIds.map(parentId));
+  const ids = appIds.length > 0 ? appIds : groupIds.filter((id) => !parents.has(id));
+  return ids.length > 0 ? ids : [allApps];
+}
+
 /** Compares by reference, because an unchanged record is the same object in both roots. */
 export function diffRoots(before: Root, after: Root): RootChange {
   return { apps: diffMaps(before.apps, after.apps), groups: diffMaps(before.groups, after.groups) };

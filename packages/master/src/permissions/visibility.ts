@@ -8,8 +8,8 @@ type Framework = Pick<FrameworkInfo, "user" | "labels">;
 
 // Whether the viewer may see a framework. Hiding a framework also hides everything that belongs to it.
 
-export function seesFramework(viewer: Viewer, { user }: Pick<FrameworkInfo, "user">): boolean {
-  return viewer.may("view_frameworks", userOf(user));
+export function seesFramework(viewer: Viewer, framework: Framework): boolean {
+  return viewer.seesFramework(framework);
 }
 
 /** Like `seesFramework`, by ID. An unknown framework counts as visible. */

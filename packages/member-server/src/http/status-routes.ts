@@ -20,6 +20,7 @@ import {
   subnetOf,
   suspensionWarnings,
   validate,
+  visibleTo,
   withUpgrade,
 } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
@@ -65,7 +66,10 @@ export const statusRoutes = {
     };
     return jsonResponse({ ...addressesOf(replica.view), ...trust, machines });
   },
-  getStatus: async (_request, _caller, context) => jsonResponse(await sharedStatus(context)),
+  async getStatus(_request, caller, context) {
+    const status = await sharedStatus(context);
+    return jsonResponse({ ...status, warnings: visibleTo(caller, status.warnings) });
+  },
   async checkContainers({ params: { name = "" } }, _caller, { store, machines }) {
     const machine = store.current.machines.find((one) => one.name === name);
     if (!machine) throw new ClusterError("machineNotFound", `The cluster has no machine named ${name.slice(0, 100)}`);

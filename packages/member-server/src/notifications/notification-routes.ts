@@ -8,6 +8,7 @@ import {
   channelsFor,
   notificationsOf,
   publicChannel,
+  visibleTo,
   withoutChannels,
 } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
@@ -30,10 +31,11 @@ interface NotificationContext extends MasterContext {
 }
 
 export const notificationRoutes = {
-  listProblems: async (_request, _caller, { notifier }) => jsonResponse({ problems: await notifier.problems() }),
+  listProblems: async (_request, caller, { notifier }) =>
+    jsonResponse({ problems: visibleTo(caller, await notifier.problems()) }),
 
-  async getProblemMetrics(_request, _caller, { notifier }) {
-    const lines = (await notifier.problems()).map(
+  async getProblemMetrics(_request, caller, { notifier }) {
+    const lines = visibleTo(caller, await notifier.problems()).map(
       ({ kind, subject = "" }) => `mesolite_problem{kind="${kind}",id="${prometheusLabelValue(subject)}"} 1\n`,
     );
     return { status: 200, contentType: prometheusType, body: `# TYPE mesolite_problem gauge\n${lines.join("")}` };

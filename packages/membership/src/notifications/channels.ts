@@ -72,12 +72,13 @@ export function withDeliveryResult(state: ClusterState, id: string, error: strin
   );
 }
 
-/** Every user can read the status, so the text has neither the target nor the error. */
+/** Viewers can read the status, so the text has neither the target nor the error. */
 export function channelWarnings(state: ClusterState): ClusterWarning[] {
   return notificationsOf(state)
     .channels.filter(({ failure }) => failure)
-    .map(({ name }) => ({
+    .map(({ name, team }) => ({
       code: "channelFailing",
+      team,
       text: `Notifications cannot be delivered to the channel ${name}. Run \`mesolite notify test ${name}\``,
     }));
 }

@@ -182,6 +182,7 @@ export function explainDenial(
       ? viewer.refusal("view_frameworks", userOf(framework.info.user))
       : viewer.refusalOfAll("view_frameworks");
     if (hidden !== undefined) return hidden;
+    if (framework && !seesFramework(viewer, framework.info)) return "The framework belongs to another team";
   }
   return role === undefined ? undefined : viewer.refusal("view_roles", role);
 }

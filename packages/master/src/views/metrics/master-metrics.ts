@@ -1,6 +1,6 @@
-import { seesEverything } from "@mesolite/http-api";
+import { seesEverything, type Viewer } from "@mesolite/http-api";
 import { isRevocable, toMillis } from "@mesolite/resources";
-import type { quota } from "@mesolite/wire";
+import type { FrameworkInfo, quota } from "@mesolite/wire";
 import { isWaiting } from "../../sharing/review.ts";
 import { type AgentRecord, counterNames, isActive, isConnected, type MasterState } from "../../state/index.ts";
 import { missingAgents } from "../../state/missing-agents.ts";
@@ -21,6 +21,11 @@ export function masterMetrics(context: ApiContext): Generator<void, MetricEntry[
   })();
 }
 
+/** As in Apache Mesos, monitoring needs no permission to view frameworks or roles. Only the members of teams get fewer metrics. */
+export function showsMetricsOf(viewer: Viewer, framework: FrameworkInfo): boolean {
+  return !viewer.isConfined || viewer.seesFramework(framework);
+}
+
 function collect(context: ApiContext, sums: Sums, counts: ReadonlyMap<string, number>, usages: readonly RoleUsage[]): Metrics {
   const { state } = context;
   const metrics = new Map<string, number>(unusedMetrics.map((name) => [name, 0]));
@@ -28,7 +33,7 @@ function collect(context: ApiContext, sums: Sums, counts: ReadonlyMap<string, nu
   for (const name of counterNames) metrics.set(`master/${name}`, state.counters.byName[name]);
   for (const [name, count] of state.counters.taskReasons) metrics.set(`master/${name}`, count);
   addAgents(metrics, state);
-  addFrameworks(metrics, state);
+  addFrameworks(metrics, context);
   addTasks(metrics, state, counts);
   addResources(metrics, sums);
   addSharing(metrics, context);
@@ -62,7 +67,7 @@ function addAgents(metrics: Metrics, state: MasterState): void {
   metrics.set("master/slave_removals_paused", state.removalPause ? 1 : 0);
 }
 
-function addFrameworks(metrics: Metrics, state: MasterState): void {
+function addFrameworks(metrics: Metrics, { state, viewer }: ApiContext): void {
   let connected = 0;
   let active = 0;
   for (const framework of state.frameworks.values()) {
@@ -75,7 +80,7 @@ function addFrameworks(metrics: Metrics, state: MasterState): void {
   metrics.set("master/frameworks_inactive", state.frameworks.size - active);
   metrics.set("master/outstanding_offers", state.offers.size);
   for (const { info } of state.frameworks.values()) {
-    if (info.principal === undefined) continue;
+    if (info.principal === undefined || !showsMetricsOf(viewer, info)) continue;
     const { received = 0, processed = 0 } = state.messagesByPrincipal.get(info.principal) ?? {};
     metrics.set(`frameworks/${info.principal}/messages_received`, received);
     metrics.set(`frameworks/${info.principal}/messages_processed`, processed);
@@ -178,9 +183,11 @@ function addOperations(metrics: Metrics, { operations, operationEnds }: MasterSt
 
 const quotaPrefix = (role: string): string => `allocator/mesos/quota/roles/${role}/resources`;
 
-function addRoles(metrics: Metrics, { state, allocator }: ApiContext, usages: readonly RoleUsage[]): void {
+function addRoles(metrics: Metrics, { state, allocator, viewer }: ApiContext, usages: readonly RoleUsage[]): void {
   for (const usage of usages) {
-    addConsumption(metrics, usage);
+    const isShown = !viewer.isConfined || viewer.may("view_roles", usage.name);
+    addConsumption(metrics, usage, isShown);
+    if (!isShown) continue;
     const config = state.quotas.get(usage.name);
     if (config !== undefined) addQuota(metrics, usage, config);
     metrics.set(`allocator/mesos/offer_filters/roles/${usage.name}/active`, allocator.activeFilters(usage.name));
@@ -201,9 +208,9 @@ function addQuota(metrics: Metrics, usage: RoleUsage, { guarantees = {}, limits 
 }
 
 /** Adds a role's consumption. A top-level role also counts toward the root role, whose name is empty. */
-function addConsumption(metrics: Metrics, { name: role, consumed }: RoleUsage): void {
+function addConsumption(metrics: Metrics, { name: role, consumed }: RoleUsage, isShown: boolean): void {
   for (const [name, millis] of consumed) {
-    metrics.set(`${quotaPrefix(role)}/${name}/consumed`, millis / 1000);
+    if (isShown) metrics.set(`${quotaPrefix(role)}/${name}/consumed`, millis / 1000);
     if (role.includes("/")) continue;
     const root = `${quotaPrefix("")}/${name}/consumed`;
     metrics.set(root, (Math.round((metrics.get(root) ?? 0) * 1000) + millis) / 1000);

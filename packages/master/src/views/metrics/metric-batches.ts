@@ -3,7 +3,7 @@ import type { ApiContext } from "../context.ts";
 import { paused } from "../paused.ts";
 import type { MetricEntry } from "./entry.ts";
 import { frameworkMetrics } from "./framework-metrics.ts";
-import { masterMetrics } from "./master-metrics.ts";
+import { masterMetrics, showsMetricsOf } from "./master-metrics.ts";
 
 /**
  * Yields all metrics in batches of up to a few hundred. The master's metrics come first, sorted by name. Each framework's metrics
@@ -11,11 +11,13 @@ import { masterMetrics } from "./master-metrics.ts";
  * frameworks is fixed when this function is called, but their values are read lazily.
  */
 export function metricBatches(context: ApiContext, withFrameworks = true): Iterable<readonly MetricEntry[]> {
-  const { state } = context;
+  const { state, viewer } = context;
   const first = masterMetrics(context);
   const perFramework = withFrameworks && context.flags.get("publish_per_framework_metrics") !== "false";
-  const live = perFramework ? [...state.frameworks.values()] : [];
-  const completed = perFramework ? [...state.completedFrameworks.values()] : [];
+  const live = perFramework ? [...state.frameworks.values()].filter(({ info }) => showsMetricsOf(viewer, info)) : [];
+  const completed = perFramework
+    ? [...state.completedFrameworks.values()].filter(({ framework }) => showsMetricsOf(viewer, framework.info))
+    : [];
   return (function* () {
     yield yield* paused(first, []);
     for (const framework of live)
