@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RestoreReport } from "@mesolite/api";
+import { restoredState } from "@mesolite/membership";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backUp } from "../../cli/src/backup/backup.ts";
 import { restore } from "../../cli/src/backup/restore.ts";
@@ -194,6 +195,21 @@ test("the last backup before most apps were deleted outlives the retention of sc
   const names = (await listBackups(cluster.context.layout)).map(({ name }) => name);
   expect(names).toEqual(["scheduled-19700101T020000.000Z.backup", "before-deletion-19700101T010000.000Z.backup"]);
   expect((await decodeArchive(await readSavedBackup(cluster.context, names[1] ?? ""))).marathon.size).toBe(3);
+});
+
+test("a rebuilt cluster keeps the backups on its master until it is confirmed", async () => {
+  const cluster = await backupCluster();
+  const { client, context, store } = cluster;
+  const countAfter = async (hour: number): Promise<number> => {
+    await saveBackup(context, snapshotWith(cluster, hour, 1), "scheduled", { recent: 1, days: 0 });
+    return (await listBackups(context.layout)).length;
+  };
+  await expect(client.call("POST /confirm-rebuild")).rejects.toThrow("was not rebuilt");
+  await countAfter(0);
+  store.current = { ...store.current, rebuilds: restoredState(store.current, 7).rebuilds };
+  expect([await countAfter(1), await countAfter(2)]).toEqual([2, 3]);
+  expect(await client.call("POST /confirm-rebuild")).toEqual({ atMs: 7, isConfirmed: true });
+  expect(await countAfter(3)).toBe(1);
 });
 
 test("a scheduled backup does not take the last free space of the disk, and keeps the previous backup", async () => {

@@ -110,5 +110,8 @@ export function recovery(): void {
     printTime("From init --restore until the site works", startedMs);
     expect([...pages]).toHaveLength(1);
     await poll(() => asEditor("artifact get /news/report.txt restored.txt; cat restored.txt")).toContain("circulation");
+    expect(await on.rescue.run("mesolite cluster status")).toContain("mesolite cluster confirm-rebuild");
+    await on.rescue.run(`${/^sudo (mesolite cluster confirm-rebuild)/m.exec(page)[1]} --yes`);
+    expect(await on.rescue.run("mesolite cluster status")).not.toContain("confirm-rebuild");
   });
 }
