@@ -1,5 +1,5 @@
 /** The backup routes of the cluster API. */
-import { array, enumOf, type Infer, integer, object, string } from "./schema.ts";
+import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 export const minPassphraseLength = 8;
 
@@ -28,6 +28,21 @@ export const backupListSchema = object(
   "The saved backups of one master.",
 );
 export type BackupList = Infer<typeof backupListSchema>;
+
+export const rebuildSchema = object(
+  {
+    atMs: integer("The time of `mesolite init --restore`, which also identifies the rebuild."),
+    isConfirmed: boolean("Whether an administrator has confirmed that the cluster replaces the old one."),
+  },
+  "A rebuild of the cluster from a backup. Until it is confirmed, the cluster deletes no backup.",
+);
+export type Rebuild = Infer<typeof rebuildSchema>;
+
+/** Returns the last rebuild, as long as it may be a test. @param rebuilds oldest first */
+export function unconfirmedRebuild(rebuilds: readonly Rebuild[] = []): Rebuild | undefined {
+  const last = rebuilds.at(-1);
+  return last?.isConfirmed === false ? last : undefined;
+}
 
 const restoreChangeSchema = object({
   kind: enumOf(

@@ -1,6 +1,6 @@
 /** The route table of the cluster API. The keys are the operation IDs of its OpenAPI document. */
 import { adoptionOperations } from "./cluster-adoption.ts";
-import { backupListSchema, backupRequestSchema, restoreReportSchema } from "./cluster-backup.ts";
+import { backupListSchema, backupRequestSchema, rebuildSchema, restoreReportSchema } from "./cluster-backup.ts";
 import type { ClusterErrorCode } from "./cluster-errors.ts";
 import * as protocol from "./cluster-protocol.ts";
 import { settingListSchema, settingsChangeSchema, settingsRequestSchema } from "./cluster-settings.ts";
@@ -411,6 +411,14 @@ export const clusterApiOperations = {
     body: archive.describe("The backup file, as it is or in Base64 without line breaks."),
     response: restoreReportSchema,
     errors: ["invalidBackup", "wrongCluster", "conflict", "restoreFailed"],
+  },
+  confirmRebuild: {
+    method: "POST",
+    path: "/confirm-rebuild",
+    access: "admin",
+    summary: "Confirm that this rebuilt cluster replaces the old one, so that it may delete expired backups",
+    response: rebuildSchema,
+    errors: ["conflict"],
   },
 } as const satisfies Record<string, ClusterOperation>;
 

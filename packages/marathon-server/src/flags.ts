@@ -403,6 +403,12 @@ export const marathonFlags = [
     undefined,
     "The cluster's recovery passphrase, which also opens the backup repository, and earlier ones on further lines. A file is reloaded when it changes. Set by mesolite init and join",
   ),
+  flag(
+    "backup_rebuilds",
+    "string",
+    undefined,
+    "file://PATH of the cluster's rebuilds, which is reloaded when it changes. No backup is deleted while the last one is unconfirmed. Set by mesolite init and join",
+  ),
   flag("backup_s3_access_key", "string", undefined, "Access key ID for an S3 backup repository"),
   flag("backup_s3_secret_key", "string", undefined, "Secret access key for an S3 backup repository"),
   flag("backup_s3_region", "string", undefined, "Region of an S3 backup repository, if the server requires one"),

@@ -34,7 +34,7 @@ import {
   zookeeperSecurity,
   OptionalParts,
 } from "@mesolite/service";
-import { reloadingRepository, repositoryFromFlags } from "./backup/repository-options.ts";
+import { reloadingRebuilds, reloadingRepository, repositoryFromFlags } from "./backup/repository-options.ts";
 import { acmeOptionsFromFlags } from "./acme-options.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
@@ -87,6 +87,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     repositoryCheck:
       flags.backup_check_schedule === "off" ? undefined : { cron: flags.backup_check_schedule, parts: flags.backup_check_parts },
     latestRepository: reloadingRepository(flags, log),
+    rebuilds: reloadingRebuilds(flags, log),
     proxyTimeouts: {
       connectTimeoutMs: flags.leader_proxy_connection_timeout,
       readTimeoutMs: flags.leader_proxy_read_timeout,

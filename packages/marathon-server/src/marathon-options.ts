@@ -1,3 +1,4 @@
+import type { Rebuild } from "@mesolite/api";
 import type { Acls, Credential, Credentials, AuthConfig } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
@@ -71,6 +72,7 @@ export interface MarathonOptions {
   readonly repositoryCheck?: { readonly cron: string; readonly parts: number } | undefined;
   /** Takes precedence over `repository`. */
   readonly latestRepository?: Reloading<RepositorySettings | undefined> | undefined;
+  readonly rebuilds?: Reloading<readonly Rebuild[]> | undefined;
   /** Origins whose pages may call the API, or `*`. */
   readonly allowOrigins: readonly string[];
   /** The connection counts as lost after this many missed heartbeats from the master. Default 5. */

@@ -1,4 +1,4 @@
-import type { JoinTokenInfo, Machine, MachinePorts, NamedToken, Session, Team, User } from "@mesolite/api";
+import type { JoinTokenInfo, Machine, MachinePorts, NamedToken, Rebuild, Session, Team, User } from "@mesolite/api";
 import { daemons } from "@mesolite/base/daemons";
 import type { LinkRecord, NetworkState, NetworkView } from "./network/network-state.ts";
 import type { NotificationState, QuorumDuty } from "./notifications/notification-state.ts";
@@ -66,6 +66,8 @@ export interface ClusterState {
   readonly servesIpv6?: true | undefined;
   /** Read it with `notificationsOf`. */
   readonly notifications?: NotificationState | undefined;
+  /** The rebuilds through which this cluster descends from the first one, oldest first. */
+  readonly rebuilds?: readonly Rebuild[] | undefined;
   /** The last rotation of the keys. */
   readonly rotation?: RotationRecord | undefined;
 }

@@ -27,3 +27,4 @@ export * from "./credentials.ts";
 export * from "./sso-users.ts";
 export * from "./suspension.ts";
 export * from "./restored-access.ts";
+export * from "./rebuilds.ts";

@@ -68,6 +68,7 @@ export function restoredState(backup: ClusterState, nowMs: number): ClusterState
     // Agent machines may have seen any later revision, even one from an earlier restore of the same backup. The time exceeds
     // them all, because a cluster changes less than once per millisecond.
     revision: Math.max(backup.revision + 1_000_000, nowMs),
+    rebuilds: [...(backup.rebuilds ?? []), { atMs: nowMs, isConfirmed: false }],
   };
 }
 

@@ -7,6 +7,7 @@ import {
   type Infer,
   joinTokenSchema,
   machineSchema,
+  rebuildSchema,
   sessionFields,
   teamSchema,
   tokenFields,
@@ -81,6 +82,7 @@ const stateSchema = object({
   settings: settingsStateSchema.optional(),
   network: networkStateSchema.optional(),
   upgrade: upgradeRecordSchema.optional(),
+  rebuilds: array(rebuildSchema).optional(),
   notifications: notificationStateSchema.optional(),
 });
 

@@ -35,6 +35,7 @@ export { repairRepository } from "./backup/repair-repository.ts";
 export { signatureOf, signedTags } from "./backup/snapshot-signatures.ts";
 export { ClusterBackupRequests } from "./backup/cluster-backup-requests.ts";
 export { watchRepository } from "./backup/watch-repository.ts";
+export { isFromUnconfirmedRebuild, tagsToStore, withOwnRebuilds } from "./backup/rebuild-tags.ts";
 export { listSnapshots, type ResticSnapshot, runRestic } from "./backup/run-restic.ts";
 export { withoutCredentials } from "./coordination/address.ts";
 export { reloadingAddress } from "./coordination/reloading-address.ts";

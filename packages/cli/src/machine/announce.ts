@@ -4,7 +4,7 @@ import { ClientError } from "@mesolite/client";
 import { type Layout, type MachineConfig, certificateSha256, type LocalClients } from "@mesolite/member-server";
 import { defaultMachineDir } from "@mesolite/member-server/layout";
 import { journalPath, readWelcome } from "@mesolite/machine-setup";
-import { loginUrlOf, type MachineView } from "@mesolite/membership";
+import { type ClusterState, loginUrlOf, type MachineView, rebuildWarnings, suspensionWarnings } from "@mesolite/membership";
 import { registerMachineContext } from "../contexts/machine-context.ts";
 import { containerNetworkWarnings } from "../doctor/container-network.ts";
 import { CommandError } from "../report.ts";
@@ -36,10 +36,17 @@ export async function announce(
     ...(config.zookeeperId !== undefined && clients.addresses.master.length === 2 ? [twoMasters] : []),
     ...(await awaitNetwork(clients.member, config, isJoining)),
     ...(await containerNetworkWarnings(clients.member)),
+    ...(config.restoredFrom && config.role === "master" ? rebuildSteps(layout) : []),
     readyLine(config, clients),
   ];
   const isPrinted = await new Promise((resolve) => writeOut(`\n${paragraphs.join("\n")}`, (error) => resolve(!error)));
   if (isPrinted) rmSync(layout.welcome, { force: true });
+}
+
+/** The steps that the administrator has yet to take after `init --restore`. */
+function rebuildSteps(layout: Layout): string[] {
+  const state = JSON.parse(readFileSync(layout.state, "utf8")) as ClusterState;
+  return [...suspensionWarnings(state), ...rebuildWarnings(state)].map(({ text }) => `${text}.\n`);
 }
 
 const twoMasters =

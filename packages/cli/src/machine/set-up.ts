@@ -167,6 +167,7 @@ function backupRepository(source: string, options: InitOptions): BackupFile | un
       const flags = machineFlags("init", options.daemonFlags ?? []);
       const restored = await seedFromRepository(path, await repositoryPassphrase({ passphraseFile }), services, flags);
       report(`Using the backup of the cluster ${restored.state.name} from ${new Date(restored.createdAtMs).toISOString()}`);
+      if (restored.note !== undefined) report(`Warning: ${restored.note}`);
       return restored;
     },
   };

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
+import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
@@ -16,7 +17,7 @@ const yesHelp = "do not ask for confirmation (required without a terminal)";
 export function addClusterCommand(program: Command): void {
   const cluster = program
     .command("cluster")
-    .usage("[status] | upgrade FILE... | rotate-keys | public-address NAME HOST | remove NAME | recover")
+    .usage("[status] | upgrade FILE... | rotate-keys | public-address NAME HOST | remove NAME | recover | confirm-rebuild")
     .description("Show, upgrade and repair a cluster from mesolite init");
   addListingOptions(addAddresses(cluster.command("status", { isDefault: true })))
     .description("show the machines, leaders, quorum, versions and certificate expiry; exits with 1 if there is no quorum")
@@ -90,4 +91,18 @@ Run this on one surviving master, and only if a majority of the masters is lost 
 cluster. Changes that had not reached this machine are lost.`,
     )
     .action((options: RecoverOptions) => report(() => recoverCluster(options)));
+  addAddresses(cluster.command("confirm-rebuild"))
+    .description("confirm that this cluster from init --restore replaces the old one, so that old backups expire again")
+    .option("-y, --yes", yesHelp)
+    .addHelpText("after", "\nDo not run this on a test of a rebuild, which would then delete the real cluster's backups.")
+    .action((options: ConfirmOptions, command: Command) =>
+      report(async () => {
+        const question = "Is the old cluster gone for good, so that this one may delete its expired backups?";
+        await requireConfirmation(question, "The cluster is unchanged.", options);
+        await clusterRequest(clusterClientOf(command).call("POST /confirm-rebuild"));
+        await print(
+          "This cluster now replaces the old one. Its backups are the default for a rebuild, and old backups expire.\n",
+        );
+      }),
+    );
 }

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
+import type { Rebuild } from "@mesolite/api";
 import { type BackupRepository, parseBlobPath } from "@mesolite/base";
 import { clusterBackupTag, type RepositoryCheck } from "@mesolite/marathon/volume-backups";
 import {
@@ -13,6 +14,7 @@ import {
   ResticError,
   type ResticSnapshot,
   runRestic,
+  withOwnRebuilds,
 } from "@mesolite/service";
 import type { ArtifactStore } from "../artifacts/artifact-store.ts";
 import type { ArtifactRecord } from "../artifacts/catalog.ts";
@@ -33,6 +35,7 @@ type Restic = Parameters<typeof runRestic>[2];
 interface Cluster {
   /** The framework ID. */
   readonly id: string;
+  readonly rebuilds?: readonly Rebuild[];
   readonly check?: RepositoryCheck | undefined;
   /** Returns the tags to save a snapshot with, or throws. */
   readonly approve: (tags: readonly string[]) => readonly string[];
@@ -75,7 +78,8 @@ export class ContentBackup {
     if (!searches || this.#failingSinceMs === undefined) this.#await(searches ? this.#lost() : []);
     if (!searches && keyOf(this.#local()) === this.#savedKey) return;
     try {
-      const snapshots = snapshotsOf(await listSnapshots(repository, options), contentTag, cluster.id);
+      const all = withOwnRebuilds(await listSnapshots(repository, options), cluster.rebuilds ?? [], cluster.id);
+      const snapshots = snapshotsOf(all, contentTag, cluster.id);
       const intact = snapshots.filter(({ id }) => !damagedIds.includes(id));
       const failure = searches
         ? await this.#search(repository, new Set([...intact, ...snapshots]), { ...options, timeoutMs })

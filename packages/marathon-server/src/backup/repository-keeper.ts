@@ -1,5 +1,6 @@
 import { hostname as localHostname } from "node:os";
 import { join } from "node:path";
+import { type Rebuild, unconfirmedRebuild } from "@mesolite/api";
 import type { BackupRepository } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { type MarathonState, usesRepository } from "@mesolite/marathon";
@@ -9,6 +10,7 @@ import {
   aboutPruning,
   archiveKeyId,
   type DamagedFiles,
+  isFromUnconfirmedRebuild,
   listSnapshots,
   openLockedRepository,
   openRepository,
@@ -22,6 +24,8 @@ import {
   type ResticSnapshot,
   runRestic,
   signedTags,
+  tagsToStore,
+  withOwnRebuilds,
 } from "@mesolite/service";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
@@ -45,7 +49,7 @@ const deniedDelayMs = 3_600_000;
 const maxForgotten = 1_000;
 
 interface Parts {
-  readonly options: Pick<MarathonOptions, "repository" | "latestRepository" | "repositoryCheck" | "dataDir"> & {
+  readonly options: Pick<MarathonOptions, "repository" | "latestRepository" | "rebuilds" | "repositoryCheck" | "dataDir"> & {
     readonly log: Log;
   };
   readonly content?: ContentBackup | undefined;
@@ -81,6 +85,7 @@ export class RepositoryKeeper {
   #isDeleting = false;
   #abandoned: AbandonedLock | undefined;
   #isWorking = false;
+  #awaitsConfirmation = false;
   #listed = { atMs: -Infinity, recorded: 0 };
   /** Changes when a snapshot is added or removed. */
   #listingKey = "";
@@ -120,7 +125,7 @@ export class RepositoryKeeper {
   approveBackup(tags: readonly string[]): readonly string[] {
     const [settings, { check }] = [this.#currentSettings(), this.#parts.state().backups];
     if (check?.location === settings.location) rejectDamage(settings, corruptFiles(check));
-    return signedTags(settings, tags, Date.now());
+    return tagsToStore(signedTags(settings, tags, Date.now()), this.#rebuilds);
   }
 
   /** Saves the current images and project files. Call it only when `repository` may be called. @returns the problem, if any */
@@ -139,6 +144,7 @@ export class RepositoryKeeper {
     this.#isWorking = true;
     const { recorded } = this.#parts.state().backups;
     this.#reloadSettings();
+    this.#followConfirmation();
     const isRotating = this.#earlier.length > 0 && performance.now() - this.#reloadedAtMs < listIntervalMs;
     const isOutdated =
       isRotating || recorded !== this.#listed.recorded || this.#problems.problem !== undefined || this.#abandoned !== undefined;
@@ -202,8 +208,9 @@ export class RepositoryKeeper {
     const { frameworkId } = state();
     if (!content || frameworkId === undefined) return Promise.resolve();
     const approve = (tags: readonly string[]): readonly string[] => this.approveBackup(tags);
+    const cluster = { id: frameworkId, rebuilds: this.#rebuilds, approve };
     return (this.#syncing ??= this.repository()
-      .then((repository) => content.sync(repository, { id: frameworkId, check: state().backups.check, approve }, this.#restic))
+      .then((repository) => content.sync(repository, { ...cluster, check: state().backups.check }, this.#restic))
       .then(
         () => undefined,
         ({ message }: Error) => `Cannot back up or restore images and project files: ${message}`,
@@ -213,6 +220,23 @@ export class RepositoryKeeper {
         if (problem && problem !== this.#contentProblem) this.#checker?.request();
         [this.#contentProblem, this.#syncing, this.#syncedAtMs] = [problem, undefined, performance.now()];
       }));
+  }
+
+  get #rebuilds(): readonly Rebuild[] {
+    return this.#parts.options.rebuilds?.current ?? [];
+  }
+
+  get #mayDelete(): boolean {
+    return !unconfirmedRebuild(this.#rebuilds);
+  }
+
+  /** The retention and a repair, which have waited for the confirmation of a rebuild, follow it immediately. */
+  #followConfirmation(): void {
+    if (this.#awaitsConfirmation && this.#mayDelete) {
+      this.#listed = { ...this.#listed, atMs: -Infinity };
+      this.#checker?.request();
+    }
+    this.#awaitsConfirmation = !this.#mayDelete;
   }
 
   #reloadSettings(): void {
@@ -252,7 +276,8 @@ export class RepositoryKeeper {
 
   async #list(recorded: number): Promise<void> {
     if (this.#lacksKeys) [this.#opened, this.#lacksKeys] = [undefined, false];
-    const snapshots = await listSnapshots(await this.#open(), this.#restic);
+    const stored = await listSnapshots(await this.#open(), this.#restic);
+    const snapshots = withOwnRebuilds(stored, this.#rebuilds, this.#parts.state().frameworkId ?? "");
     const backups = await inSlices(volumeBackupsIn(snapshots));
     this.#listed = { atMs: performance.now(), recorded };
     this.#unchecked = snapshots;
@@ -271,8 +296,9 @@ export class RepositoryKeeper {
       if (await this.#abandoned.tryRemove(repository, this.#restic).catch(() => false)) this.#abandoned = undefined;
       return;
     }
-    const { expired, forged } = await inSlices(expiredSnapshots(state, snapshots, this.#currentSettings(), nowMs));
-    this.#forged = forged;
+    const verdict = await inSlices(expiredSnapshots(state, snapshots, this.#currentSettings(), nowMs));
+    const expired = this.#mayDelete ? verdict.expired : [];
+    this.#forged = verdict.forged;
     // Until a repair has finished, it is unknown which snapshots are intact.
     if (performance.now() - this.#deniedAtMs < deniedDelayMs || state.backups.check?.damage?.isRepaired === false)
       return void (this.#unchecked = this.#waitingSinceMs = undefined);
@@ -314,9 +340,11 @@ export class RepositoryKeeper {
 
   /** A rebuild needs the passphrase of the cluster's latest backup, so that one is not obsolete until there is a newer backup. */
   #obsoletePassphrases(snapshots: readonly ResticSnapshot[]): readonly string[] {
-    if (this.#earlier.length === 0) return [];
+    if (this.#earlier.length === 0 || !this.#mayDelete) return [];
     const ids = new Set([this.#settings?.recoveryPassphrase ?? "", ...this.#earlier].map(archiveKeyId));
-    const latest = snapshots.find(({ tags }) => tagValues(tags, "key").some((id) => ids.has(id)));
+    const latest = snapshots.find(
+      (one) => !isFromUnconfirmedRebuild(one) && tagValues(one.tags, "key").some((id) => ids.has(id)),
+    );
     return this.#earlier.filter((one) => !latest?.tags.includes(`key=${archiveKeyId(one)}`));
   }
 
@@ -340,6 +368,8 @@ export class RepositoryKeeper {
 
   /** Runs work that takes the exclusive lock, with the access that may delete. */
   async #delete(repository: BackupRepository, work: (access: BackupRepository) => Promise<void>): Promise<void> {
+    if (!this.#mayDelete)
+      throw new Error("A rebuilt cluster changes no existing backup before `mesolite cluster confirm-rebuild`");
     const settings = this.#currentSettings();
     this.#isDeleting = true;
     this.#report();

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { err, ok, type Result } from "@mesolite/base";
+import type { Rebuild } from "@mesolite/api";
+import { err, ok, parseJsonText, type Result } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { backupScheduleProblem } from "@mesolite/marathon/volume-backups";
 import { type Log, readTextFile } from "@mesolite/runtime";
@@ -65,4 +66,12 @@ export function reloadingRepository(flags: MarathonServerFlags, log: Log): Reloa
       ? err("the file is empty")
       : ok(repositorySettings((name) => (name === "recovery_passphrase" ? text : flags[`backup_${name}`])));
   return reloadingFlag(flags, "backup_recovery_passphrase", parse, log);
+}
+
+export function reloadingRebuilds(flags: MarathonServerFlags, log: Log): Reloading<readonly Rebuild[]> | undefined {
+  const parse = (text: string): Result<readonly Rebuild[]> => {
+    const parsed = parseJsonText(text);
+    return parsed.ok && Array.isArray(parsed.value) ? ok(parsed.value as Rebuild[]) : err("expected a JSON list");
+  };
+  return reloadingFlag(flags, "backup_rebuilds", parse, log);
 }

@@ -197,8 +197,7 @@ export class LossRecovery {
     const id = await readTextIfExists(this.#frameworkIdFile);
     if (id) await writeIfChanged(this.#pendingIdFile, id);
     const last = await this.#lastBackup();
-    if (last !== undefined)
-      this.#context.log.info(`The backup ${last} is kept as ${await keepBackup(this.#context.layout, last)}`);
+    if (last !== undefined) this.#context.log.info(`The backup ${last} is kept as ${await keepBackup(this.#context, last)}`);
   }
 
   async #lastBackup(): Promise<string | undefined> {

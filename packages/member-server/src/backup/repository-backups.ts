@@ -8,12 +8,14 @@ import { storeKeys } from "@mesolite/marathon";
 import { clusterBackupTag, tagValues } from "@mesolite/marathon/volume-backups";
 import {
   archiveKeyId,
+  isFromUnconfirmedRebuild,
   listSnapshots,
   type RepositorySettings,
   ResticError,
   type ResticSnapshot,
   runRestic,
   signedTags,
+  tagsToStore,
 } from "@mesolite/service";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { countDefinitions } from "./archive.ts";
@@ -34,6 +36,13 @@ interface ReadableBackup extends ResticSnapshot {
 function keyOf(recovery: string): Promise<webcrypto.CryptoKey> {
   const key = Buffer.from(createHmac("sha256", recovery).update("archive").digest());
   return subtle.importKey("raw", key, "AES-GCM", false, ["encrypt", "decrypt"]);
+}
+
+interface DownloadedBackup {
+  readonly archive: Uint8Array;
+  readonly recovery: string;
+  /** Names a newer backup that was skipped. */
+  readonly note: string | undefined;
 }
 
 /** Marathon applies the retention, because it knows when no other backup is running. */
@@ -61,23 +70,26 @@ export async function uploadBackup(
   };
   const retired = (keys.retired ?? []).map((one) => `retired-key=${archiveKeyId(recoveryPassphrase(one))}`);
   const described = [clusterBackupTag, ...retired, ...Object.entries(values).map((entry) => entry.join("="))];
-  const tags = signedTags(repository, described, Date.now()).map((tag) => `--tag=${tag}`);
+  const tags = tagsToStore(signedTags(repository, described, Date.now()), snapshot.state.rebuilds).map((tag) => `--tag=${tag}`);
   const args = ["backup", "--quiet", "--force", "--host=mesolite", "--stdin", `--stdin-filename=${fileName}`, ...tags];
   // The encrypted archive shares no pack with other backups. A restore needs only a readable index, whose damage a cache would hide.
   await runRestic(repository, args, { ...options, cacheDir: undefined, input: Buffer.concat([iv, Buffer.from(encrypted)]) });
 }
 
 /**
- * Returns the latest backup of the cluster that the repository's passphrase belongs to, with its recovery passphrase.
+ * Returns the latest backup of the cluster that the repository's passphrase belongs to, with its recovery passphrase. Those of
+ * unconfirmed rebuilds, which may be tests, count only if there is no other.
  * @param id the beginning of a snapshot's ID
  * @throws BackupError or ResticError
  */
-export async function downloadBackup(repository: BackupRepository, id = ""): Promise<{ archive: Uint8Array; recovery: string }> {
+export async function downloadBackup(repository: BackupRepository, id = ""): Promise<DownloadedBackup> {
   const { location, passphrase } = repository;
   const all = (await listSnapshots(repository)).filter(({ tags }) => tags.includes(clusterBackupTag));
-  const snapshots = all.filter((one) => one.id.startsWith(id));
+  const confirmed = all.filter((one) => !isFromUnconfirmedRebuild(one));
+  const ofConfirmed = id === "" ? await readableBackups(confirmed, passphrase) : [];
+  const snapshots = ofConfirmed.length > 0 ? confirmed : all.filter((one) => one.id.startsWith(id));
   if (!snapshots[0]) throw new BackupError("notFound", `${location} has no backup of a cluster${id && ` with the ID ${id}`}`);
-  const found = await readableBackups(snapshots, passphrase);
+  const found = ofConfirmed.length > 0 ? ofConfirmed : await readableBackups(snapshots, passphrase);
   const chosen = found[0] ?? (id === "" ? undefined : await withRetiredKey(repository, snapshots[0], all));
   if (!chosen)
     throw new BackupError(
@@ -99,12 +111,18 @@ export async function downloadBackup(repository: BackupRepository, id = ""): Pro
     );
   const archive = await readArchive(repository, chosen).catch((error: unknown) => {
     if (!(error instanceof BackupError)) throw error;
-    const earlier = all.slice(all.findIndex((one) => one.id === chosen.id) + 1).filter((one) => isSameCluster(one, chosen));
+    const earlier = all
+      .slice(all.findIndex((one) => one.id === chosen.id) + 1)
+      .filter((one) => isSameCluster(one, chosen) && (!isFromUnconfirmedRebuild(one) || isFromUnconfirmedRebuild(chosen)));
     const choices = earlier.slice(0, 3).map((one) => `--restore ${describe(one)}`);
     const advice = choices.length === 0 ? "There is no earlier one" : `To use an earlier one, pass ${choices.join(", or ")}`;
     throw new BackupError("invalidBackup", `${error.message}. ${advice}`);
   });
-  return { archive, recovery: chosen.recovery };
+  const skipped = id === "" && all.find((one) => one.timeMs > chosen.timeMs && isSameCluster(one, chosen));
+  const note = skipped
+    ? `A rebuilt cluster that was never confirmed has a newer backup. If that was no test, use --restore ${describe(skipped)}`
+    : undefined;
+  return { archive, recovery: chosen.recovery, note };
 }
 
 function keyIdOf({ tags }: ResticSnapshot): string | undefined {

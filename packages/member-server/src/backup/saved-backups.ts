@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { mkdir, readdir, readFile, rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import type { SavedBackup } from "@mesolite/api";
+import { type SavedBackup, unconfirmedRebuild } from "@mesolite/api";
 import { machineUrl, mastersOf } from "@mesolite/membership";
 import type { Layout } from "../machine/layout.ts";
 import { writeFileAtomically, writeIfChanged } from "../machine/machine-files.ts";
@@ -31,12 +31,12 @@ export async function saveBackup(context: MemberContext, snapshot: Snapshot, kin
   await mkdir(layout.backups, { recursive: true, mode: 0o700 });
   await deleteDrafts(layout);
   // This frees space if the operator has lowered the retention because the disk is full.
-  await deleteExpired(layout, kind, retention);
+  await deleteExpired(context, kind, retention);
   await checkSpace(layout, archive.length + (retention.reservedBytes ?? 0));
   if (kind === "scheduled") await keepPreviousIfEmptied(context, snapshot);
   await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
   await writeFileAtomically(join(layout.backups, name), archive);
-  await deleteExpired(layout, kind, retention, name);
+  await deleteExpired(context, kind, retention, name);
   return name;
 }
 
@@ -52,7 +52,8 @@ async function checkSpace({ backups }: Layout, neededBytes: number): Promise<voi
  * Copies the previous scheduled backup if the number of apps, pods, jobs and secrets has at least halved since. Otherwise the
  * backups of a cluster that was emptied by accident would replace all useful ones.
  */
-async function keepPreviousIfEmptied({ layout, log }: MemberContext, snapshot: Snapshot): Promise<void> {
+async function keepPreviousIfEmptied(context: MemberContext, snapshot: Snapshot): Promise<void> {
+  const { layout, log } = context;
   const backups = await listBackups(layout);
   const previous = backups.find(({ kind, createdAtMs }) => kind === "scheduled" && createdAtMs < snapshot.createdAtMs);
   if (!previous) return;
@@ -61,22 +62,29 @@ async function keepPreviousIfEmptied({ layout, log }: MemberContext, snapshot: S
   const before = await buffer(createReadStream(path, { end: maxHeaderBytes })).then(recordedDefinitions, () => undefined);
   const now = await countDefinitions(snapshot.marathon);
   if (!before || now > before / 2) return;
-  const name = await keepBackup(layout, previous.name);
+  const name = await keepBackup(context, previous.name);
   log.warn(
     `The number of apps, pods, jobs and secrets has dropped from ${before} to ${now}. The previous backup is kept as ${name}`,
   );
 }
 
 /** Copies a scheduled backup, so that later ones do not displace it. Returns the name of the copy. */
-export async function keepBackup(layout: Layout, scheduled: string): Promise<string> {
+export async function keepBackup(context: MemberContext, scheduled: string): Promise<string> {
+  const { layout } = context;
   const name = scheduled.replace("scheduled", "before-deletion");
   await writeFileAtomically(join(layout.backups, name), await readFile(join(layout.backups, scheduled)));
-  await deleteExpired(layout, "before-deletion", beforeDeletionRetention, name);
+  await deleteExpired(context, "before-deletion", beforeDeletionRetention, name);
   return name;
 }
 
 /** @param newName a backup that is kept in any case. It is not the most recent one if the clock was set back */
-async function deleteExpired(layout: Layout, kind: Kind, retention: Retention, newName?: string): Promise<void> {
+async function deleteExpired(
+  { layout, store }: MemberContext,
+  kind: Kind,
+  retention: Retention,
+  newName?: string,
+): Promise<void> {
+  if (unconfirmedRebuild(store.current.rebuilds)) return;
   const ofKind = (await listBackups(layout)).filter((backup) => backup.kind === kind);
   for (const { name } of expired(ofKind, retention)) if (name !== newName) await rm(join(layout.backups, name), { force: true });
 }

@@ -1,4 +1,10 @@
-import type { ClusterWarning, Infer, MachineReport, volumeBackupListSchema } from "@mesolite/api";
+import {
+  type ClusterWarning,
+  type Infer,
+  type MachineReport,
+  unconfirmedRebuild,
+  type volumeBackupListSchema,
+} from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
 import type { MarathonClient } from "@mesolite/client";
 import { hostAndPort } from "@mesolite/membership";
@@ -65,7 +71,8 @@ export function scheduleUploads(
   async function uploadIfDue(): Promise<void> {
     const { intervalMs, ...retention } = settings();
     const repository = intervalMs === 0 ? undefined : repositoryOf();
-    const access = JSON.stringify(repository ?? null);
+    // After the confirmation of a rebuild, the next rebuild must find this cluster's state instead of the old one's.
+    const access = JSON.stringify([repository, unconfirmedRebuild(context.store.current.rebuilds)]);
     const isQuiet = quiet?.access === access && performance.now() < quiet.untilMs;
     const rest = (): void => void (quiet = { access, untilMs: performance.now() + Math.min(intervalMs, askIntervalMs) });
     if (!repository) return isQuiet ? undefined : requests.disable().then(rest);

@@ -18,7 +18,7 @@ export async function seedFromRepository(
   passphrase: string,
   daemons: readonly SettingsSection[],
   flags: Flags,
-): Promise<RestoredCluster> {
+): Promise<RestoredCluster & { readonly note: string | undefined }> {
   const [, location = "", id] = /^(.*?)(?:#([\da-f]{4,64}))?$/s.exec(source) ?? [];
   const { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_DEFAULT_REGION } = location.startsWith("s3:") ? process.env : {};
   const { RESTIC_REST_USERNAME, RESTIC_REST_PASSWORD } = location.startsWith("rest:") ? process.env : {};
@@ -41,7 +41,7 @@ export async function seedFromRepository(
   const hostKey = await firstHostKey({}, given);
   if (hostKey) given["backup.ssh_host_key"] = hostKey;
   const environment = repositorySettings((name) => given[`backup.${name}`])?.environment ?? {};
-  const { archive, recovery } = await downloadBackup({ location, passphrase, environment }, id).catch((error: unknown) => {
+  const { archive, recovery, note } = await downloadBackup({ location, passphrase, environment }, id).catch((error: unknown) => {
     if (!(error instanceof ResticError)) throw error;
     if (error.code === "wrongPassphrase")
       throw new StartError(
@@ -62,7 +62,7 @@ export async function seedFromRepository(
     });
   const settings = settingsOf(restored.state);
   const values = withAccess(settings.values, given, restored.keys);
-  return { ...restored, state: { ...restored.state, settings: { ...settings, values } } };
+  return { ...restored, note, state: { ...restored.state, settings: { ...settings, values } } };
 }
 
 function withAccess(stored: SettingValues, given: SettingValues, keys: ClusterKeys): SettingValues {

@@ -207,6 +207,7 @@ function marathonSettings({ layout, config }: Machine): Settings {
     backup_recovery_passphrase:
       operatorFlag(config.flags, "marathon", "backup_repository") &&
       `file://${existsSync(layout.backupPassphrases) ? layout.backupPassphrases : layout.backupPassphrase}`,
+    backup_rebuilds: operatorFlag(config.flags, "marathon", "backup_repository") && `file://${layout.rebuilds}`,
     cluster_api: `https://${ip}:${ports.cluster}`,
     daemon_ports: `file://${layout.daemonPorts}`,
     artifact_store: `file://${join(layout.workDir("marathon"), "artifacts")}`,

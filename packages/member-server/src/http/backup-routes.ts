@@ -1,5 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { type BackupList, backupRequestSchema } from "@mesolite/api";
+import { confirmRebuild } from "@mesolite/membership";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { booleanParameter, readJsonBody, type Routes } from "./route.ts";
@@ -57,6 +58,11 @@ export const backupRoutes = {
       }
       return jsonResponse(report);
     });
+  },
+  async confirmRebuild(_request, { principal }, { store, log }) {
+    const { rebuilds = [] } = await store.change(confirmRebuild);
+    log.info(`${principal} confirmed that this cluster replaces the one from which it was rebuilt`);
+    return jsonResponse(rebuilds.at(-1));
   },
 } satisfies Routes<BackupContext>;
 

@@ -16,6 +16,7 @@ import {
   networkStatusOf,
   pauseWarnings,
   publicMachine,
+  rebuildWarnings,
   rotationWarnings,
   subnetOf,
   suspensionWarnings,
@@ -162,7 +163,7 @@ export async function clusterStatus(context: SettingsContext, records = context.
   warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts, ...backups);
   if (store.current.settings?.values["backup.repository"]) warnings.push(...resticWarnings(machines));
   warnings.push(...(await adoptionWarnings(current, survey?.awaited)), ...channelWarnings(current), ...rotationWarnings(current));
-  warnings.push(...suspensionWarnings(current));
+  warnings.push(...suspensionWarnings(current), ...rebuildWarnings(current));
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",

@@ -37,6 +37,8 @@ export function layoutOf(dir: string) {
     backupPassphrase: secret("backup-passphrase"),
     /** That passphrase, and then those from before each key rotation. Only on masters. */
     backupPassphrases: secret("backup-passphrases"),
+    /** The `rebuilds` of the cluster state, for Marathon. Only on masters. */
+    rebuilds: secret("rebuilds.json"),
     /** The `AdoptedAgent`. Only on a machine that has taken over an agent. */
     adopted: secret("adopted.json"),
     /** The CLI's context on this machine. */

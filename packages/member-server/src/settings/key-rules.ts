@@ -23,6 +23,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
   [addresses, "other machines depend on this address. To move a machine, run `mesolite join --ip ADDRESS` on it"],
   [keys("agent.switch_user"), "the tasks of every team would run as root"],
   [keys("backup.recovery_passphrase"), "it is derived from the cluster's keys. To add a passphrase, set backup.passphrase"],
+  [keys("backup.rebuilds"), "it follows `mesolite init --restore` and `mesolite cluster confirm-rebuild`"],
   [keys("marathon.web_host"), "it follows proxy.web_host"],
   [locations, "Mesolite manages the files and the processes of each machine"],
   [permanentKeys, "running tasks or stored data depend on it. Choose it when you run `mesolite init`"],

@@ -90,6 +90,7 @@ async function writeMasterFiles(layout: Layout, keys: ClusterKeys, { state, view
   await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
   await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
   await writeIfChanged(layout.secretKey, secretKeyFile(keys));
+  await writeIfChanged(layout.rebuilds, `${JSON.stringify(state.rebuilds ?? [])}\n`);
   await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
   await writeIfChanged(layout.backupPassphrases, `${recoveryPassphrases(keys)}\n`);
 }

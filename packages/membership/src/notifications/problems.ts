@@ -33,6 +33,7 @@ const warningRules: readonly {
   { topic: "ca", codes: ["caExpiry"], title: () => "The cluster's CA certificate expires soon" },
   { topic: "backups", codes: ["backupFailed", "volumeBackups"], title: () => "Backups are failing" },
   { topic: "repository", codes: ["backupCheck"], title: () => "The backup repository has failed a check" },
+  { topic: "rebuild", codes: ["rebuildUnconfirmed"], title: () => "The rebuild of the cluster is not confirmed" },
   { topic: "leader", codes: ["noLeader"], title: () => "The cluster has no leader" },
   { topic: "upgrade", codes: ["upgradeFailed"], title: () => "An upgrade has failed" },
 ];

@@ -8,6 +8,7 @@ import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { whoami } from "../use-read-only.ts";
 import { Backups } from "./backups.tsx";
+import { ConfirmRebuild } from "./confirm-rebuild.tsx";
 import { Frameworks } from "./frameworks.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
 import { Keys } from "./keys.tsx";
@@ -34,6 +35,7 @@ export function ClusterPage(): ReactNode {
           {data.warnings.map(({ code, text }, index) => (
             <Banner key={index} isBad={!data.quorum.hasQuorum || code === "upgradeFailed"}>
               <span>{withCode(text)}</span>
+              {code === "rebuildUnconfirmed" && caller?.role === "admin" && <ConfirmRebuild />}
             </Banner>
           ))}
           {data.network && data.network.waitsFor.length > 0 && (

@@ -96,6 +96,7 @@ export const overviewMessages = catalogue({
       expiry: `${name} 的证书即将过期`,
       ca: "集群的 CA 证书即将过期",
       backups: "备份失败",
+      rebuild: "集群的重建尚未确认",
       leader: "集群没有领导者",
       upgrade: "升级失败",
       channel: `无法向 ${name} 发送通知`,
