@@ -58,7 +58,7 @@ export function suspendedText({ name, groups, token, suspension }: UserRecord): 
     passwordReset: `the password of its creator ${person} was reset`,
     provider: `the identity provider does not confirm ${person}. It works again after the next login of ${person}`,
   }[suspension.reason];
-  return `The ${account} is suspended, because ${reason}. An administrator can resume it with \`mesolite ${command}\``;
+  return `The ${account} is suspended, because ${reason}. An administrator, or root on a master machine, can resume it with \`mesolite ${command}\``;
 }
 
 /** Every user can read the status, so the text names no account. */
