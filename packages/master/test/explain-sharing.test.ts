@@ -189,7 +189,8 @@ describe("GET /explain on a full cluster", () => {
     cluster.setQuota("etl", { guarantee: 2 });
     cluster.add("etl", { size: "cpus:2;mem:128", tasks: 9 });
     cluster.run(6_000);
-    const viewer = Object.assign(Object.create(null), {
+    const viewer = Object.assign(new Viewer(), {
+      seesAll: false,
       may: (action: string, object: string) => action === "view_frameworks" || (action === "view_roles" && object === "etl"),
       mayAlways: () => false,
       refusal: () => undefined,

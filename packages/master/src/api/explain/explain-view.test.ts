@@ -9,7 +9,7 @@ import {
   quantitiesToNumbers,
   type Resources,
 } from "@mesolite/resources";
-import { seesEverything } from "@mesolite/http-api";
+import { seesEverything, Viewer } from "@mesolite/http-api";
 import { Offer } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { replyOf, textOf } from "../../../test/ask.ts";
@@ -70,7 +70,7 @@ describe("GET /explain", () => {
     const allocator = cluster(total, new Map([[commandFramework, allocate(res(total), role)]]));
     const shown = (viewer) => JSON.stringify(explain(`framework_id=${groupFramework}`, allocator, { viewer }));
     expect(shown(seesEverything)).toContain("disk(");
-    const limited = shown({ seesAll: false, may: () => true, mayAlways: () => false, refusal: () => undefined });
+    const limited = shown(Object.assign(new Viewer(), { seesAll: false, mayAlways: () => false }));
     expect(limited).toContain("disk:100");
     expect(limited).not.toContain("payroll");
   });
