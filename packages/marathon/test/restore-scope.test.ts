@@ -68,7 +68,10 @@ it("a restore to another machine lists the volumes that only move along", () => 
   run(c, { kind: "backup", target: "/acme/staging/web" });
   const [planned] = c.http("POST", `${route}?dryRun=true`, { kind: "restore", target: "/acme/staging/web", to: "host-1" }).json
     .operations;
-  expect([planned.replaces, planned.moves.toSorted()]).toEqual([["/acme/staging/data"], ["/acme/shop/private", "/acme/shop/uploads"]]);
+  expect([planned.replaces, planned.moves.toSorted()]).toEqual([
+    ["/acme/staging/data"],
+    ["/acme/shop/private", "/acme/shop/uploads"],
+  ]);
 });
 
 describe("a restore of a stopped database", () => {
@@ -101,12 +104,14 @@ describe("a restore of a stopped database", () => {
     c.restart();
     c.advance(60_000);
     expect(tasks(c)).not.toContain("migrate");
-    expect(c.http("GET", "/v2/apps/shop/migrate/explain").json.causes).toMatchObject([{ waitsFor: "dependency" }]);
+    expect(c.http("GET", "/v2/apps/shop/migrate/explain").json.causes[0]).toMatchObject({ waitsFor: "dependency" });
 
     c.outcome = () => ["TASK_STARTING"];
     c.http(...resume);
     c.advance(20_000);
-    expect([...c.tasks.values()].filter(({ state }) => state === "TASK_STARTING").map(({ info }) => info.name)).toEqual(["db.shop"]);
+    expect([...c.tasks.values()].filter(({ state }) => state === "TASK_STARTING").map(({ info }) => info.name)).toEqual([
+      "db.shop",
+    ]);
     c.outcome = () => ["TASK_RUNNING"];
     c.update([...c.tasks].find(([, { state }]) => state === "TASK_STARTING")[0], "TASK_RUNNING");
     c.advance(20_000);

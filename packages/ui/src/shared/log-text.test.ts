@@ -11,7 +11,7 @@ test("produces the same lines however a log is split into chunks", () => {
       const text = lines.join("\n");
       const at = [0, ...cuts.map((cut) => cut % (text.length + 1)).sort((a, b) => a - b), text.length];
       const pieces = at.slice(1).map((end, i) => text.slice(at[i], end));
-      const whole = pieces.reduce(appendText, noText);
+      const whole = pieces.reduce((log, piece) => appendText(log, piece), noText);
       expect(linesOf(whole).join("\n")).toBe(text);
       expect(whole.blocks.every(({ from }, i) => from === i * 200)).toBe(true);
     }),
@@ -27,6 +27,6 @@ test("reuses unchanged blocks and drops the oldest ones", () => {
 });
 
 test("limits the line length for a file without line breaks", () => {
-  const log = Array.from({ length: 50 }, () => "x".repeat(1_000)).reduce(appendText, noText);
+  const log = Array.from({ length: 50 }, () => "x".repeat(1_000)).reduce((all, piece) => appendText(all, piece), noText);
   expect(Math.max(...linesOf(log).map(({ length }) => length))).toBeLessThanOrEqual(20_000);
 });
