@@ -94,3 +94,43 @@ test(
     for (const { ip } of [a, b, c]) expect(await laptop.run(`curl -fsS ${ip}`)).toContain("nginx");
   },
 );
+
+test("an upgrade from 0.5.0 names the apps and pods with mapped ports, and closes those ports", options, async (context) => {
+  need(context, "root", "netns", "cgroups", "curlAndJq", "docker", "zookeeper", "postgresql", "redis", "nginx", "wireguard");
+  const { a, laptop } = await machinesWith("6dfa721d8", ["a", "laptop"]);
+  importImages(await a.startEngine());
+  const { login, password } = parseInitOutput(await a.setUp("init"));
+  await laptop.install();
+  await laptop.run(`echo ${password} | ${login} --principal admin --password-stdin`);
+  const [size, networks] = [{ cpus: 0.1, mem: 64 }, [{ mode: "container/bridge" }]];
+  const port = { name: "http", containerPort: 8080, hostPort: 0 };
+  const shell = "echo Welcome > index.html; exec busybox httpd -f -p 8080";
+  const podOf = (id, fields) => ({
+    id,
+    networks: [{ mode: "container", name: "default" }],
+    containers: [{ name: "web", resources: size, endpoints: [port], ...fields }],
+  });
+  const definitions = [
+    { id: "/app", ...size, networks, container: { type: "DOCKER", docker: { image: "nginx:debian" }, portMappings: [port] } },
+    podOf("/images", { image: { kind: "DOCKER", id: "nginx:debian" } }),
+    podOf("/commands", { exec: { command: { shell } } }),
+  ];
+  const addresses = [];
+  for (const definition of definitions) {
+    laptop.write("definition.json", JSON.stringify(definition));
+    await laptop.run("mesolite apply definition.json");
+    const [{ ports }] = await laptop.json(`mesolite ps ${definition.id} --json`);
+    addresses.push(`${a.ip}:${ports[0]}`);
+  }
+  const openTo = (client) =>
+    Promise.all(addresses.map(async (address) => (await client.attempt(`curl -fs -m 2 ${address}`)).status === 0));
+  await poll(() => openTo(laptop)).toEqual([true, true, true]);
+
+  laptop.write("next.tgz", await laterPackage("99.0.0"));
+  expect(await laptop.run("mesolite cluster upgrade next.tgz --yes", 900_000)).toMatch(
+    /\n {2}\/app\n {2}\/commands\n {2}\/images\n.*agent\.private_ports_clients[^]*Upgrading a/,
+  );
+  expect([await openTo(laptop), await openTo(a)]).toEqual([Array(3).fill(false), Array(3).fill(true)]);
+  await laptop.run(`mesolite config set agent.private_ports_clients ${laptop.ip}`);
+  await poll(() => openTo(laptop)).toEqual([true, true, true]);
+});

@@ -141,32 +141,36 @@ export function newCluster(): void {
     await poll(() => statuses("ann:one")).toEqual(["200", "200"]);
   });
 
-  step("an access rule closes the host ports of a running command and container, even where the firewall is open", async () => {
-    const kinds = {
-      command: { cmd: "echo Welcome > index.html; exec busybox httpd -f -p $PORT0" },
-      container: {
-        container: { type: "DOCKER", docker: { image: "nginx:debian" }, portMappings: [{ containerPort: 8080, hostPort: 0 }] },
-        networks: [{ mode: "container/bridge" }],
-      },
-    };
-    await on.partner.run("ufw allow 31000:32000/tcp");
-    const checks = Object.entries(kinds).map(async ([id, fields]) => {
-      const app = { id, cpus: 0.1, mem: 64, constraints: [["machine", "IS", "partner"]], ...fields };
-      const apply = (rules: object) => on.laptop.run(applyLines({ ...app, expose: { host: `${id}.test`, ...rules } }));
-      const isServed = async (address: string, client = on.neighbour): Promise<boolean> =>
-        (await client.attempt(`curl -s -m 2 -H 'Host: ${id}.test' http://${address}`)).output.includes("Welcome");
-      await apply({});
-      const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps /${id} --json`);
-      const direct = () => isServed(`${on.partner.ip}:${ports[0]}`);
-      await poll(direct).toBe(true);
-      await apply({ allow: [userRange] });
-      await poll(direct).toBe(false);
-      expect(await isServed(addressOf("solo"), on.laptop)).toBe(true);
-      await apply({});
-      await poll(direct).toBe(true);
-    });
-    await Promise.all(checks);
-  });
+  step(
+    "a mapped port is closed from the start, and an access rule closes that of a running command, although the firewall is open",
+    async () => {
+      const kinds = {
+        command: { cmd: "echo Welcome > index.html; exec busybox httpd -f -p $PORT0" },
+        container: {
+          container: { type: "DOCKER", docker: { image: "nginx:debian" }, portMappings: [{ containerPort: 8080, hostPort: 0 }] },
+          networks: [{ mode: "container/bridge" }],
+        },
+      };
+      await on.partner.run("ufw allow 31000:32000/tcp");
+      const checks = Object.entries(kinds).map(async ([id, fields]) => {
+        const app = { id, cpus: 0.1, mem: 64, constraints: [["machine", "IS", "partner"]], ...fields };
+        const apply = (rules: object) => on.laptop.run(applyLines({ ...app, expose: { host: `${id}.test`, ...rules } }));
+        const isServed = async (address: string, client = on.neighbour): Promise<boolean> =>
+          (await client.attempt(`curl -s -m 2 -H 'Host: ${id}.test' http://${address}`)).output.includes("Welcome");
+        await apply({});
+        const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps /${id} --json`);
+        const direct = () => isServed(`${on.partner.ip}:${ports[0]}`);
+        await poll(() => isServed(`${on.partner.ip}:${ports[0]}`, on.solo)).toBe(true);
+        await poll(direct).toBe(id === "command");
+        await apply({ allow: [userRange] });
+        await poll(direct).toBe(false);
+        expect(await isServed(addressOf("solo"), on.laptop)).toBe(true);
+        await apply({});
+        await poll(direct).toBe(id === "command");
+      });
+      await Promise.all(checks);
+    },
+  );
 
   step("a deployer's restricted port is closed from its launch, even while the machine's DNS server hangs", async () => {
     const app = {

@@ -62,6 +62,8 @@ test.for([
   ],
   ["compose", { MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE: "dns", MARATHON_APP_ID: "/dns" }, "tcp_ports { 31001,31002 }"],
   ["compose", {}, undefined],
+  ["unpublished", {}, "tcp_ports { 31001,31002 } udp_ports { 31001 }"],
+  ["unpublished", { MESOLITE_PUBLISHED_PORTS: "31001/udp" }, "tcp_ports { 31001,31002 }"],
   ["all", {}, "tcp_ports { 31001,31002 } udp_ports { 31001 }"],
   ["none", { MESOLITE_PUBLISHED_PORTS: "" }, undefined],
 ] as const)("the scope %s selects the ports of a task with %j before its launch", async ([scope, environment, expected]) => {
@@ -150,6 +152,16 @@ test("without nft, only a launch with private ports fails", async () => {
   kernel.isBroken = true;
   expect(await isolator.prepare({ spec })).toEqual(err(expect.stringContaining("nft was not found")));
   expect(await isolator.prepare({ spec: specWith({}) })).toEqual(ok({}));
+});
+
+test("closes the mapped ports of a command or pod on the cluster network, also after a restart of the agent", async () => {
+  const command = { containerId: "a", environment: {}, network: { portMappings } } as unknown as ContainerSpec;
+  const [first, second] = [setUp({ scope: "unpublished" }), setUp({ scope: "unpublished" })];
+  await first.isolator.prepare({ spec: command });
+  second.isolator.recover(command);
+  await second.isolator.start();
+  for (const { closed } of [first, second]) expect(closed()).toBe("tcp_ports { 31001,31002 } udp_ports { 31001 }");
+  expect(await setUp({ scope: "unpublished", ip: "127.0.0.2" }).isolator.prepare({ spec: command })).toEqual(ok({}));
 });
 
 test("an agent on loopback binds the ports to its address", async () => {
