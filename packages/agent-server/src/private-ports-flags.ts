@@ -5,8 +5,8 @@ export const privatePortsFlags = [
     "private_ports",
     "string",
     "none",
-    "Mapped ports of Docker containers that only the cluster can reach. compose selects those that a Compose file does not publish on the agent, and is set by mesolite init, join and up. Except with none, host ports behind the access rules of a route are private too",
-    { meaning: oneOf("none", "compose", "all") },
+    "Mapped ports that only the cluster can reach. unpublished, which mesolite init and join set, selects all that no Compose file publishes on the agent. compose, which mesolite up sets, selects only those of Compose services. Except with none, host ports behind the access rules of a route are private too",
+    { meaning: oneOf("none", "compose", "unpublished", "all") },
   ),
   flag(
     "private_ports_clients",

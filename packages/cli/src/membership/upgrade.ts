@@ -9,6 +9,7 @@ import { type ClusterClient, type Transport } from "@mesolite/client";
 import { manualUpgradeSteps, upgradeText } from "@mesolite/membership";
 import { openUrl } from "@mesolite/net";
 import type { Command } from "commander";
+import type { Addresses } from "../cluster/addresses.ts";
 import { required } from "../cluster/request.ts";
 import { transferTimeoutMs } from "../cluster/upload.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
@@ -17,9 +18,10 @@ import { columns } from "../terminal/columns.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { cleanText, writeErr, writeOut } from "../terminal/print.ts";
+import { closingPortsNotice } from "./closing-ports.ts";
 import { clusterRequest, unlessTransient } from "./cluster-request.ts";
 
-export interface UpgradeOptions extends ConfirmOptions {
+export interface UpgradeOptions extends ConfirmOptions, Addresses {
   readonly dryRun?: true;
   readonly allowDowngrade?: true;
   readonly skip?: readonly string[];
@@ -70,6 +72,8 @@ export async function upgradeCluster(files: readonly string[], options: UpgradeO
   const plan = await send(true);
   if (plan.upgrade) return dryRun ? writeOut(`${cleanText(upgradeText(plan.upgrade))}\n`) : follow(client, plan.upgrade);
   writeOut(planText(plan, options));
+  const machines = plan.steps.map(({ machine }) => machine);
+  if (!rollback && !allowDowngrade) writeOut(await closingPortsNotice(client, options.marathon, machines));
   // A request without steps still replaces a failure, and so ends its warning.
   if (dryRun || (plan.steps.length === 0 && last?.state !== "failed")) return;
   if (plan.steps.length > 0)

@@ -250,7 +250,7 @@ function agentSettings(machine: Machine): Settings {
     strict: "false",
     min_free_disk: "1GB",
     min_free_memory: "100MB",
-    private_ports: "compose",
+    private_ports: "unpublished",
     cluster_members_file: layout.members,
     // A master that is still recovering drops the first attempt.
     authentication_timeout_min: "2secs",

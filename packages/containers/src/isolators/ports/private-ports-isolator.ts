@@ -24,7 +24,7 @@ import { RestrictedPorts } from "./restricted-ports.ts";
 
 interface PrivatePortsOptions {
   /** `--private_ports` */
-  readonly scope: "none" | "compose" | "all";
+  readonly scope: "none" | "compose" | "unpublished" | "all";
   /** `--private_ports_clients` */
   readonly clients: readonly string[];
   /** `--cluster_members_file` */
@@ -111,14 +111,16 @@ export class PrivatePortsIsolator implements Isolator {
 
   #privatePortsOf(spec: ContainerSpec): readonly DockerPortMapping[] {
     const { scope } = this.#options;
-    const mappings = scope === "none" ? [] : (spec.docker?.portMappings ?? []);
+    // On loopback, the agent has no members to admit, and binds only Docker's ports.
+    const mappings =
+      scope === "none" ? [] : ((spec.docker ?? (this.#isOnLoopback ? undefined : spec.network))?.portMappings ?? []);
     const published = spec.environment[publishedPortsVariable]?.split(",");
     if (scope === "all") return mappings;
     if (published) return mappings.filter(({ hostPort, protocol }) => !published.includes(`${hostPort}/${protocol}`));
     const appId = spec.environment["MARATHON_APP_ID"];
-    return isOfEarlierRelease(spec)
-      ? mappings.filter(({ hostPort, protocol }) => !this.#published.has(`${appId} ${hostPort}/${protocol}`))
-      : [];
+    if (isOfEarlierRelease(spec))
+      return mappings.filter(({ hostPort, protocol }) => !this.#published.has(`${appId} ${hostPort}/${protocol}`));
+    return scope === "unpublished" ? mappings : [];
   }
 
   #restrictedPortsOf(spec: ContainerSpec): readonly HostPort[] {
