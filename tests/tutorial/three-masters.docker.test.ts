@@ -253,6 +253,17 @@ test.for([
     const withoutLogin = [...login.slice(2), "-o", "/dev/null", "-w", "%{http_code}"];
     for (const url of [`${scheme}://${marathonIp}:5050/state`, `${marathonAt(marathonIp)}/v2/apps`])
       expect(await hostOf(marathonIp).curl(...withoutLogin, "-L", url)).toBe(name === "locked" ? "401" : "200");
+    // The public address exists only in the namespaces of these hosts.
+    const agentIp = slaveIps[0] ?? "";
+    for (const [ip, url] of [
+      [marathonIp, `${scheme}://${marathonIp}:5050/flags`],
+      [marathonIp, `${marathonAt(marathonIp)}/v2/apps`],
+      [agentIp, `${scheme}://${agentIp}:5051/flags`],
+    ] as const) {
+      expect(await type(ip, "ip address replace 203.0.113.9/32 dev lo").exited()).toBe(0);
+      const response = await curl(ip, "--interface", "203.0.113.9", "-w", "%{http_code}", url);
+      expect(response).toMatch(name === "locked" ? /200$/ : /203\.0\.113\.9.*--trusted_clients.*\n403$/);
+    }
     expect(await post(marathonIp)).toBe("201");
     const running = (ip: string): Promise<AppAnswer["app"]> =>
       eventually(
