@@ -121,6 +121,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
       /--http_credentials=.*: cannot read the file/,
     ],
     ["a non-local address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
+    ["an invalid range", "mesos-master", ["--trusted_clients=10/8", "--port=0", work], /--trusted_clients.*CIDR/],
     ["an unknown Marathon flag", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
     ["an unknown limit", "marathon", [...marathon, "--adaptive_limits", "x"], /adaptive_limits.*launch_tokens/],
     ["an autoscaling interval of 0", "marathon", [...marathon, "--autoscale_interval", "0"], /autoscale_interval.*1000/],

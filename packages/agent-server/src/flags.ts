@@ -9,6 +9,7 @@ import {
   loggingFlags,
   marathonClientFlags,
   tokenFlags,
+  trustedClientsFlag,
   zookeeperFlags,
 } from "@mesolite/service/common-flags";
 import { privatePortsFlags } from "./private-ports-flags.ts";
@@ -39,6 +40,7 @@ export const agentFlags = [
   ...loggingFlags,
   auditLogFlag,
   ...tokenFlags,
+  trustedClientsFlag,
   ...zookeeperFlags,
 
   // Directories

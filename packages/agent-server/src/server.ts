@@ -17,7 +17,7 @@ import { errorMessage } from "@mesolite/base/error-message";
 import { type Containerizer, NestedContainers, VolumeMeter, withPauses } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
 import { clusterUrl, type LibprocessNode } from "@mesolite/net";
-import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
+import { type CoreRunner, hostOfPid, nodeEnv, runCore } from "@mesolite/runtime";
 import {
   type Daemon,
   diskShortage,
@@ -92,7 +92,8 @@ export interface AgentDaemon extends Daemon {
  */
 export function startAgent(options: AgentOptions): Promise<AgentDaemon> {
   const { log, auditLog } = options;
-  return startServer({ name: "agent", subject: "The agent", tls: { listens: true }, auditLog, log }, (server) =>
+  const trustedClients = options.flags?.trusted_clients;
+  return startServer({ name: "agent", subject: "The agent", tls: { listens: true }, auditLog, trustedClients, log }, (server) =>
     start(options, server),
   );
 }
@@ -247,6 +248,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     });
   const node: LibprocessNode = await server.listenLibprocess(options, {
     listener,
+    authenticatesMessages: server.tls.settings.verifiesSenders,
+    isPeer: (address) => core.state.masterPid !== undefined && hostOfPid(core.state.masterPid) === address,
     isProcess: (id) => id === processId,
     messageNames,
     isFromFramework: ({ to, name }) => to === processId && frameworkMessageNames.has(name),

@@ -1,6 +1,12 @@
 import { daemons } from "@mesolite/base/daemons";
 import { flag, type Flags, inRange, positiveDuration } from "@mesolite/runtime";
-import { clusterNetworkFlag, loggingFlags, marathonClientFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import {
+  clusterNetworkFlag,
+  loggingFlags,
+  marathonClientFlags,
+  trustedClientsFlag,
+  zookeeperFlags,
+} from "@mesolite/service/common-flags";
 import { vipFlags } from "./vips/vip-flags.ts";
 
 const [, marathonCredentialFlag] = marathonClientFlags;
@@ -37,6 +43,7 @@ export const dnsFlags = [
   flag("port", "int", String(daemons.dns.ports.port.default), "Port to serve DNS on, over UDP and TCP", port),
   flag("http_ip", "string", "127.0.0.1", "IP address of the HTTP API, which has no authentication"),
   flag("http_port", "int", String(daemons.dns.ports.http_port.default), "Port of the HTTP API, /health and /metrics", port),
+  trustedClientsFlag,
   flag(
     "private_listings",
     "bool",

@@ -41,7 +41,8 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
   if (flags.prepare) return prepareNetwork(flags, log).then(() => prepareAndExit(flags, log));
   const settings = dnsSettingsOf(flags, log);
   for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
-  const daemon = await startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
+  const options = { name: "dns", subject: "The DNS server", tls: { listens: false }, trustedClients: flags.trusted_clients, log };
+  const daemon = await startServer(options, async (server) => {
     const marathon = flags.marathon.length > 0 ? marathonClientFromFlags(flags, server.tls, { program: "dns", log }) : undefined;
     if (!marathon) log.info("--marathon is not set, so there are no names below mesolite.internal");
     const handover = await server.beginHandover(settings.workDir);

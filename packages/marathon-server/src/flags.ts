@@ -3,7 +3,14 @@ import { daemons } from "@mesolite/base/daemons";
 import type { FlagMeaning } from "@mesolite/base/flags";
 import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
 import { coreFlagTable, flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
-import { auditLogFlag, clusterNetworkFlag, tokenFlags, zkDigestsFlag, zookeeperFlags } from "@mesolite/service/common-flags";
+import {
+  auditLogFlag,
+  clusterNetworkFlag,
+  tokenFlags,
+  trustedClientsFlag,
+  zkDigestsFlag,
+  zookeeperFlags,
+} from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 function matching(pattern: RegExp, expected: string): FlagMeaning<string, string> {
@@ -13,6 +20,7 @@ function matching(pattern: RegExp, expected: string): FlagMeaning<string, string
 export const marathonFlags = [
   auditLogFlag,
   ...tokenFlags,
+  trustedClientsFlag,
   ...zookeeperFlags,
   zkDigestsFlag,
   clusterNetworkFlag,

@@ -23,8 +23,9 @@ import { WebGateway } from "./web/web-gateway.ts";
  */
 export function startMarathon(options: MarathonOptions): Promise<Daemon> {
   const { log, auditLog } = options;
+  const trustedClients = options.flags?.trusted_clients;
   const tls = { listens: false, isEnabled: options.core.master.startsWith("https://") };
-  return startServer({ name: "marathon", subject: "Marathon", exitStatus, tls, auditLog, log }, (server) =>
+  return startServer({ name: "marathon", subject: "Marathon", exitStatus, tls, auditLog, trustedClients, log }, (server) =>
     start(options, server),
   );
 }

@@ -12,7 +12,14 @@ import {
   oneOf,
   positiveDuration,
 } from "@mesolite/runtime";
-import { auditLogFlag, loggingFlags, tokenFlags, zkDigestsFlag, zookeeperFlags } from "@mesolite/service/common-flags";
+import {
+  auditLogFlag,
+  loggingFlags,
+  tokenFlags,
+  trustedClientsFlag,
+  zkDigestsFlag,
+  zookeeperFlags,
+} from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 /**
@@ -48,6 +55,7 @@ export const masterFlags = [
   ...loggingFlags,
   auditLogFlag,
   ...tokenFlags,
+  trustedClientsFlag,
   ...zookeeperFlags,
   zkDigestsFlag,
 

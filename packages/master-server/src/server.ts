@@ -58,7 +58,8 @@ const proxyTimeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 10_000 };
 /** Starts a master, which contends for leadership and runs its core while it leads. @throws StartError */
 export function startMaster(options: MasterOptions): Promise<Daemon> {
   const { log, auditLog } = options;
-  return startServer({ name: "master", subject: "The master", tls: { listens: true }, auditLog, log }, (server) =>
+  const trustedClients = options.flags?.trusted_clients;
+  return startServer({ name: "master", subject: "The master", tls: { listens: true }, auditLog, trustedClients, log }, (server) =>
     start(options, server),
   );
 }
@@ -169,6 +170,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
       if (peer && peer.ips.length > 0 && !peer.isAgentMachine) trustForwardedAddress(request);
       listener(request, response);
     },
+    authenticatesMessages: options.flags?.authenticate_agents === true && options.flags.authenticate_frameworks,
     isProcess: (id) => id === "master" || id === probeSender || id.startsWith("slave-observer("),
     messageNames,
     isFromFramework: ({ name }) => !ofAgents.has(name),

@@ -31,6 +31,7 @@ export * from "./http/listen-http.ts";
 export { ConnectionPool, discardBody, hadStaleConnection } from "./http/connection-pool.ts";
 export { fetchText, openUrl, displayUrl, authorizationOf, readResponseText } from "./http/open-url.ts";
 export * from "./http/origin-guard.ts";
+export * from "./http/refuse-client.ts";
 export * from "./http/send-file.ts";
 export { Slices, type StreamedBody } from "./http/slices.ts";
 export * from "./http/static-files.ts";

@@ -1,6 +1,7 @@
 /** Finds out which client is behind a connection or a request, and enforces the connection limits. */
 import type { Socket } from "node:net";
-import { type AddressRanges, canonicalAddress, networkOf, unmapped } from "./access/addresses.ts";
+import { type AddressRanges, unmapped } from "@mesolite/net/address-ranges";
+import { canonicalAddress, networkOf } from "./access/addresses.ts";
 import { peek } from "./peek.ts";
 import type { Limits } from "./proxy-context.ts";
 import { parseProxyHeader, proxyHeaderBytes } from "./proxy-protocol.ts";

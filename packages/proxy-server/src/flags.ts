@@ -1,7 +1,7 @@
 /** The flags of `mesolite proxy`. This module must not load daemon code. */
 import { daemons } from "@mesolite/base/daemons";
 import { flag, type Flags, inRange, notNegative, portNumbers } from "@mesolite/runtime";
-import { clusterNetworkFlag, loggingFlags, marathonClientFlags } from "@mesolite/service/common-flags";
+import { clusterNetworkFlag, loggingFlags, marathonClientFlags, trustedClientsFlag } from "@mesolite/service/common-flags";
 
 const port = { meaning: inRange(0, 65_535, "0 to 65535") };
 const count = { meaning: inRange(1, Infinity, "1 or more") };
@@ -59,6 +59,7 @@ export const proxyFlags = [
     "Port for health checks, metrics and the list of routes",
     port,
   ),
+  { ...trustedClientsFlag, help: "Public IP addresses or CIDR ranges that may use the admin port, separated by commas" },
   flag(
     "private_listings",
     "bool",

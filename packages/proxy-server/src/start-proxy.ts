@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { listenersOf, type ServiceListener, watchProtocol } from "@mesolite/api";
 import { type ListeningSocket, nodeProblem } from "@mesolite/net";
+import { AddressRanges } from "@mesolite/net/address-ranges";
 import type { Log } from "@mesolite/runtime";
 import {
   clusterNetworkFile,
@@ -17,7 +18,6 @@ import {
   OptionalParts,
 } from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
-import { AddressRanges } from "./access/addresses.ts";
 import { RateLimiter } from "./access/rate-limiter.ts";
 import type { ProxyExtension } from "./extension.ts";
 import type { ProxyFlags } from "./flags.ts";
@@ -57,7 +57,8 @@ export function startProxy(
   moreExtensions: readonly ProxyExtension[] = [],
   needsAllPorts = false,
 ): Promise<ProxyDaemon> {
-  return startServer({ name: "proxy", subject: "The proxy", tls: { listens: false }, log }, async (server) => {
+  const options = { name: "proxy", subject: "The proxy", tls: { listens: false }, trustedClients: flags.trusted_clients, log };
+  return startServer(options, async (server) => {
     const unsupported = await nodeProblem("upgrades");
     if (unsupported !== undefined) throw new StartError(`proxy: ${unsupported}`);
     const balancers = { trusted: rangesAt(flags, "trusted_proxies"), proxyProtocol: rangesAt(flags, "proxy_protocol") };

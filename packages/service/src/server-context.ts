@@ -1,13 +1,25 @@
 // The parts that every daemon needs. A daemon gets them from its `ServerContext`, which closes them in reverse order when the
 // daemon stops or its startup fails partway.
 import type { RequestListener } from "node:http";
+import type { Socket } from "node:net";
 import { type Store, StoreError } from "@mesolite/coordination";
 import type { AuthConfig } from "@mesolite/http-api";
-import { type LibprocessNode, listenFault, listenHttp, type ListenHttpOptions, nodeProblem, type Tls } from "@mesolite/net";
+import {
+  type LibprocessNode,
+  listenFault,
+  listenHttp,
+  type ListenHttpOptions,
+  nodeProblem,
+  refuseConnection,
+  refuseRequest,
+  type Tls,
+} from "@mesolite/net";
+import { unmapped } from "@mesolite/net/address-ranges";
 import { type Log, ThrottledLog } from "@mesolite/runtime";
 import { type AuditLog, openAuditLog } from "./audit/audit-log.ts";
 import { HttpAuthenticator } from "./auth/http-authenticator.ts";
 import { type AccessSettings, OpenConnections } from "./auth/open-connections.ts";
+import { PublicClients } from "./auth/public-clients.ts";
 import { type DaemonTlsOptions, openTls } from "./auth/tls.ts";
 import { backendFor } from "./coordination/backends.ts";
 import { type CoordinationOptions, type CoordinationPaths, type Coordinator, standalone } from "./coordination/coordinator.ts";
@@ -43,6 +55,8 @@ export interface ServerOptions {
   readonly tls: Pick<DaemonTlsOptions, "listens" | "isEnabled">;
   /** The path of `--audit_log`. */
   readonly auditLog?: string | undefined;
+  /** The value of `--trusted_clients`. */
+  readonly trustedClients?: readonly string[] | undefined;
   readonly log: Log;
 }
 
@@ -94,6 +108,9 @@ export class ServerContext {
   readonly failed: Promise<Failure>;
   readonly #options: ServerOptions;
   readonly #cleanup: Cleanup;
+  readonly #publicClients: PublicClients;
+  /** Whether any HTTP request needs authentication. */
+  #authenticates = false;
   #leadership: Leadership<Term> | undefined;
   #handover: Handover | undefined;
   #fail: (failure: Failure) => void = () => {};
@@ -104,6 +121,7 @@ export class ServerContext {
     this.tls = tls;
     this.audit = audit;
     this.peerLog = new ThrottledLog((line) => options.log.warn(line));
+    this.#publicClients = new PublicClients(options.subject, options.trustedClients ?? [], this.peerLog);
     this.failed = new Promise((resolve) => (this.#fail = resolve));
   }
 
@@ -128,7 +146,8 @@ export class ServerContext {
   authenticator(auth: AuthConfig | undefined, access: AccessSettings = {}): HttpAuthenticator {
     const connections = new OpenConnections(access);
     this.onStop(() => connections.stop());
-    return new HttpAuthenticator(auth, this.#options.log, this.audit, undefined, connections);
+    this.#authenticates = auth !== undefined;
+    return new HttpAuthenticator(auth, this.#options.log, this.audit, undefined, connections, this.#publicClients);
   }
 
   /** Keeps the daemon's ports, including those of later `listenHttp` calls, open across restarts. @throws StartError */
@@ -146,9 +165,14 @@ export class ServerContext {
         ...(host === undefined ? {} : { host }),
         port,
         sockets: this.#handover?.sockets,
-        listener: this.#tracked(this.#handover?.marking(listener) ?? listener),
+        listener: this.#tracked(this.#guarded(this.#handover?.marking(listener) ?? listener)),
         tls,
-        onConnect,
+        onConnect:
+          onConnect &&
+          ((request, head) => {
+            const refusal = this.#refusal(request.socket, this.#authenticates);
+            return refusal === undefined ? onConnect(request, head) : refuseConnection(request.socket, refusal);
+          }),
         note: (line, peer) => this.peerLog.write(peer, line),
       }),
     );
@@ -162,8 +186,15 @@ export class ServerContext {
   ): Promise<LibprocessNode> {
     // Loaded on demand, because it imports the codec of every internal message, and only the master and the agent need those.
     const { openDaemonNode } = await import("./libprocess/open-daemon-node.ts");
+    const { isEnabled, requiresCertificates, supportsDowngrade } = this.tls.settings;
+    const hasCertifiedClients = isEnabled && requiresCertificates && !supportsDowngrade;
+    const listener = this.#tracked(hasCertifiedClients ? handlers.listener : this.#guarded(handlers.listener));
+    const refusal = (socket: Socket): string | undefined =>
+      hasCertifiedClients || handlers.isPeer?.(unmapped(socket.remoteAddress ?? ""))
+        ? undefined
+        : this.#refusal(socket, handlers.authenticatesMessages);
     return this.#listen({ host: options.ip, port: options.port, flags: { address: "--ip", port: "--port" } }, () =>
-      openDaemonNode(options, { ...handlers, listener: this.#tracked(handlers.listener) }, this.peerLog),
+      openDaemonNode(options, { ...handlers, listener }, this.peerLog, refusal),
     );
   }
 
@@ -204,6 +235,19 @@ export class ServerContext {
       if (!(error instanceof StoreError)) throw error;
       throw new StartError(`${name}: --zk: ${error.message}`, exitStatus?.noCoordination, "coordinationFailed");
     }
+  }
+
+  /** Refuses public clients if no request needs authentication. If some do, the authenticator refuses the others. */
+  #guarded(listener: RequestListener): RequestListener {
+    return (request, response) => {
+      const refusal = this.#refusal(request.socket, this.#authenticates);
+      return refusal === undefined ? listener(request, response) : refuseRequest(response, refusal);
+    };
+  }
+
+  #refusal(socket: Socket, isAuthenticated: boolean): string | undefined {
+    this.#publicClients.add(socket);
+    return isAuthenticated ? undefined : this.#publicClients.refusal(socket);
   }
 
   /** Adds each request to the audit log, and to the work in progress that a crash message lists. */

@@ -37,6 +37,9 @@ test("uses the unauthenticated /redirect endpoint if the master requires credent
   const locked = await serving(({ url }, response) => response.writeHead(url === "/redirect" ? 307 : 401, leader).end());
   expect(await detectMaster(locked)).toEqual({ pid: "master@10.0.0.1:5050", hostname: "m.example" });
   close();
+  const refusing = await serving(({ url }, response) => response.writeHead(url === "/redirect" ? 307 : 403, leader).end());
+  expect((await detectMaster(refusing)).problem).toBeUndefined();
+  close();
   const original = await serving(({ url }, response) =>
     response.writeHead(url === "/redirect" ? 307 : 401, { Location: leader.Location }).end(),
   );

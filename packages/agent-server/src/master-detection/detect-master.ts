@@ -45,7 +45,7 @@ export async function detectMaster(master: string): Promise<DetectedMaster> {
 async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const json = JSON.stringify({ type: "GET_MASTER" });
   const { status, text } = await fetchText(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxResponseBytes });
-  if (status === 401) return fetchLeaderViaRedirect(url);
+  if (status === 401 || status === 403) return fetchLeaderViaRedirect(url);
   if (status !== 200) throw new UnexpectedResponse(`responded with ${status} ${text.slice(0, 100)}`.trim());
   const info = masterInfoIn(text);
   if (info?.pid === undefined) throw new UnexpectedResponse("responded, but is not a Mesos master");
@@ -54,14 +54,15 @@ async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid
 
 /**
  * Finds the leader through /redirect, which needs no credentials. This is the fallback for a master whose API requires
- * authentication. An Apache Mesos master does not include its PID in the redirect, so its PID is derived from the address.
+ * authentication, or refuses this address. An Apache Mesos master does not include its PID in the redirect, so its PID is derived from the address.
  */
 async function fetchLeaderViaRedirect(url: string): Promise<MasterInfo & { readonly pid: string }> {
-  const { status, headers } = await fetchText(`${url}/redirect`, {
+  const { status, headers, text } = await fetchText(`${url}/redirect`, {
     deadlineMs: timeoutMs,
     maxBytes: maxResponseBytes,
     maxRedirects: 0,
   });
+  if (status === 403) throw new UnexpectedResponse(`responded with 403 ${text.slice(0, 200)}`.trim());
   if (status !== 307 || headers.location === undefined) throw new UnexpectedResponse(`responded with ${status} to /redirect`);
   const pid = headers[leaderPidHeader.toLowerCase()];
   if (typeof pid === "string") return { pid, hostname: new URL(headers.location, url).hostname };

@@ -290,10 +290,10 @@ describe("Marathon-style flags", () => {
 });
 
 test.each([
-  ["master", masterFlags, 78 + 19],
-  ["agent", agentFlags, 170 + 20],
+  ["master", masterFlags, 79 + 19],
+  ["agent", agentFlags, 171 + 20],
   ["execute", executeFlags, 31 + 2],
-  ["marathon", marathonFlags, 157 + 54],
+  ["marathon", marathonFlags, 158 + 54],
 ] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {
   const names = specs.flatMap((spec) => [spec.name, ...(spec.alias ?? [])]);
   expect(new Set(names).size).toBe(names.length);

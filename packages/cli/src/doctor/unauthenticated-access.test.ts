@@ -21,6 +21,14 @@ test("reports nothing for a cluster that requires authentication", () => {
   });
 });
 
+test("names the public addresses for which a daemon needs no authentication", () => {
+  const trusted_clients = "203.0.113.0/24";
+  expect(diagnose([{ ...master, flags: { ...locked, trusted_clients } }]).hasRisks).toBe(false);
+  expect(diagnose([{ ...master, flags: { trusted_clients } }]).text).toMatch(
+    /public addresses 203\.0\.113\.0\/24 +--trusted_clients\n/,
+  );
+});
+
 test("does not report an unreachable daemon as open", () => {
   expect(diagnose([master, agent("a", locked), agent("b", undefined)])).toEqual({
     text: "Authentication is enabled on: master, 1 agent.\nAuthentication was not checked on agent b: /flags could not be read.\n",
@@ -60,6 +68,7 @@ agent a, agent b, agent c and 2 more
 marathon http://m:8080
   run any command on the agents, and fetch the private keys of HTTPS certificates  --http_credentials
 
+Mesolite's daemons serve such a client only if its address is private or in --trusted_clients.
 The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/classic/security.md for an example.
 
 Authentication was not checked on agent f: /flags could not be read.

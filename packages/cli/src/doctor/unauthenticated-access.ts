@@ -77,7 +77,8 @@ export function diagnose(
   return { text: text + unknown, hasRisks };
 }
 
-const howText = `The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/classic/security.md for an example.\n`;
+const howText = `Mesolite's daemons serve such a client only if its address is private or in --trusted_clients.
+The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/classic/security.md for an example.\n`;
 
 function riskLines(
   kind: Checked["kind"],
@@ -89,6 +90,8 @@ function riskLines(
   const open: (readonly [string, string])[] = Object.entries(authenticationFlags)
     .filter(([flag]) => (flags[flag] ?? "false") === "false")
     .map(([flag, what]) => [`--${flag}`, what]);
+  const trusted = flags["trusted_clients"];
+  if (trusted && open.length > 0) open.push(["--trusted_clients", `do this from the public addresses ${trusted}`]);
   if (isReadable) open.push([tlsSetting, "read network traffic, including passwords"]);
   open.push(...risks.map(({ risk, remedy }) => [remedy, risk] as const));
   return aligned(open);

@@ -15,6 +15,7 @@ import {
 import { collectBody } from "../http/collect-body.ts";
 import { toOriginForm } from "../http/incoming-request.ts";
 import { createKeepAliveServer } from "../http/keep-alive.ts";
+import { refuseConnection, refuseRequest } from "../http/refuse-client.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
 import { writeResponse } from "../http/write-response.ts";
 import { closeAfterResponse, trackConnections } from "../node-internals.ts";
@@ -160,6 +161,8 @@ export class Inbound {
   }
 
   #parse(socket: Socket, head: Buffer): void {
+    const reason = this.#options.refusal?.(socket);
+    if (reason !== undefined) return refuseConnection(socket, reason);
     this.#peerSockets.add(socket);
     const parser = new MessageParser();
     const onData = (chunk: Buffer): void => {
@@ -201,6 +204,8 @@ export class Inbound {
   }
 
   async #handleMessage(request: HttpMessage, response: ServerResponse): Promise<void> {
+    const reason = this.#options.refusal?.(request.socket);
+    if (reason !== undefined) return refuseRequest(response, reason);
     const refusal = this.#options.guard?.(request);
     if (refusal) return writeResponse(request, response, refusal, { gzip: false, headers: {}, onBug: () => {} });
     const finish = (status: number): void => void response.writeHead(status, { "Content-Length": "0" }).end();

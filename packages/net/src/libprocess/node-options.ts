@@ -31,6 +31,8 @@ export interface LibprocessNodeOptions {
   readonly listener: RequestListener;
   /** Checks each message that arrives as an ordinary HTTP request, and rejects it by returning a response. See `originGuard`. */
   readonly guard?: ((request: IncomingMessage) => HttpResponse | undefined) | undefined;
+  /** Returns the reason why a connection must not send messages. By default, every connection may. */
+  readonly refusal?: ((socket: Socket) => string | undefined) | undefined;
   /**
    * With LIBPROCESS_SSL_VERIFY_SENDERS, returns whether a message is accepted without a client certificate, because it comes from
    * a scheduler or an executor. By default, no message is.

@@ -1,6 +1,6 @@
 /** The settings of a route that depend only on the client's address. */
+import { AddressRanges, unmapped } from "@mesolite/net/address-ranges";
 import type { Rule } from "../routing/balancer.ts";
-import { AddressRanges, unmapped } from "./addresses.ts";
 
 const compiled = new WeakMap<readonly string[], AddressRanges>();
 

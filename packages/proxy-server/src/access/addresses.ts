@@ -1,30 +1,6 @@
-/** The addresses of clients, and lists of address ranges. */
-import { BlockList, isIP, SocketAddress } from "node:net";
-
-export class AddressRanges {
-  /** The first entry that is not an address or a CIDR range. Such an entry matches nothing. */
-  readonly invalid: string | undefined;
-  readonly #ranges: BlockList | undefined;
-
-  constructor(entries: readonly string[]) {
-    for (const entry of entries) {
-      const [, address = "", bits] = /^([^/]+)(?:\/(\d+))?$/.exec(entry) ?? [];
-      const version = isIP(address);
-      const maxBits = version === 4 ? 32 : 128;
-      if (version === 0 || Number(bits ?? 0) > maxBits) this.invalid ??= entry;
-      else (this.#ranges ??= new BlockList()).addSubnet(address, Number(bits ?? maxBits), version === 4 ? "ipv4" : "ipv6");
-    }
-  }
-
-  has(address: string): boolean {
-    return this.#ranges?.check(address, address.includes(":") ? "ipv6" : "ipv4") ?? false;
-  }
-}
-
-/** A socket for both families reports IPv4 clients as mapped IPv6 addresses. */
-export function unmapped(address: string): string {
-  return address.replace(/^::ffff:(?=\d+\.)/, "");
-}
+/** The addresses of clients. */
+import { isIP, SocketAddress } from "node:net";
+import { unmapped } from "@mesolite/net/address-ranges";
 
 /** Returns the one spelling of an address that a load balancer has reported, possibly with a port. */
 export function canonicalAddress(text: string): string | undefined {

@@ -28,7 +28,7 @@ export function exposureWarning(
   if (disabledFlags.length === 0)
     return tlsProblem && `Traffic to ${where}, including passwords, can be read on the network: ${tlsProblem}`;
   const reasons = [`authentication is disabled (${flags})`, tlsProblem].filter((reason) => reason !== undefined);
-  return `Any client that can reach ${where} ${risk[program]}: ${reasons.join(", and ")}`;
+  return `Any private address that can reach ${where} ${risk[program]}: ${reasons.join(", and ")}. Public addresses need --trusted_clients`;
 }
 
 /** Returns the flags among `names` that are disabled. */

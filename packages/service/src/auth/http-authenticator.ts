@@ -14,6 +14,7 @@ import { type Log, ThrottledLog } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
 import { toResponse } from "../http/table-responses.ts";
 import type { OpenConnections } from "./open-connections.ts";
+import type { PublicClients } from "./public-clients.ts";
 
 /** The identity of a client: a principal, an executor, or neither if authentication is not required. */
 export interface Caller {
@@ -41,6 +42,7 @@ export class HttpAuthenticator {
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
   readonly #connections: OpenConnections | undefined;
+  readonly #publicClients: PublicClients | undefined;
 
   /** @param auth the authentication settings. If absent, no realm requires authentication */
   constructor(
@@ -49,7 +51,9 @@ export class HttpAuthenticator {
     audit?: AuditLog,
     nowMs = () => performance.now(),
     connections?: OpenConnections,
+    publicClients?: PublicClients,
   ) {
+    this.#publicClients = publicClients;
     this.#connections = connections;
     this.#auth = auth;
     this.#audit = audit;
@@ -66,6 +70,10 @@ export class HttpAuthenticator {
     const { principal, executor } = entry;
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
     if (name !== undefined) this.#audit?.recordPrincipal(request, name);
+    else if (!entry.refusal && realm !== "none") {
+      const refusal = this.#publicClients?.refusal(request.socket);
+      if (refusal !== undefined) return { refusal: textResponse(403, `${refusal}\n`) };
+    }
     const isOperator = !entry.refusal && !executor && (realm === "readonly" || realm === "readwrite");
     if (!own && (principal !== undefined || isOperator))
       this.#connections?.add(request.socket, principal, realm === "scheduler", this.#recheckOf(request, realm));

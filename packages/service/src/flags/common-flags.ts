@@ -1,4 +1,5 @@
 /** Flags that several daemons share. This module loads no daemon code, so that `--help` stays fast. */
+import { AddressRanges } from "@mesolite/net/address-ranges";
 import { flag, ignoredFlag } from "@mesolite/runtime";
 
 /** The logging flags of the master and the agent, with `--help` and `--version`. */
@@ -29,6 +30,20 @@ export const auditLogFlag = flag(
   "path",
   undefined,
   "Audit log file. One JSON line is appended for each HTTP request that changes state or is denied",
+);
+
+/** Specific to Mesolite. */
+export const trustedClientsFlag = flag(
+  "trusted_clients",
+  "list",
+  undefined,
+  "Public IP addresses or CIDR ranges that may use what needs no authentication, separated by commas. Loopback and private addresses always may",
+  {
+    meaning: {
+      expected: "IP addresses or CIDR ranges, such as 203.0.113.0/24,2001:db8::/32",
+      convert: (ranges) => (new AddressRanges(ranges).invalid === undefined ? ranges : undefined),
+    },
+  },
 );
 
 /** Bearer tokens of users, specific to Mesolite. Executor tokens use the agent's `--jwt_secret_key`. */

@@ -1,4 +1,5 @@
 import type { RequestListener } from "node:http";
+import type { Socket } from "node:net";
 import { type LibprocessMessage, type LibprocessNode, openLibprocessNode, originGuard } from "@mesolite/net";
 import { hostOfPid, type ThrottledLog } from "@mesolite/runtime";
 import { decodeInternal, type NamedMessage } from "./internal-messages.ts";
@@ -14,6 +15,10 @@ export interface LibprocessListenOptions {
 export interface LibprocessHandlers<Message> {
   /** Handles the HTTP requests on the same port. */
   readonly listener: RequestListener;
+  /** Whether the senders of messages must prove who they are. Otherwise no messages are accepted from public addresses. */
+  readonly authenticatesMessages: boolean;
+  /** Whether the daemon itself has chosen to talk to this address, and so accepts its messages even if it is public. */
+  readonly isPeer?: (address: string) => boolean;
   /** Whether messages addressed to this libprocess ID are passed to the core. */
   readonly isProcess: (id: string) => boolean;
   /** The messages that the core handles. Others are logged and dropped. */
@@ -35,6 +40,7 @@ export function openDaemonNode<Message extends NamedMessage>(
   { ip, port, advertiseIp, advertisePort, guardOrigin }: LibprocessListenOptions,
   handlers: LibprocessHandlers<Message>,
   peerLog: ThrottledLog,
+  refusal: (socket: Socket) => string | undefined,
 ): Promise<LibprocessNode> {
   return openLibprocessNode({
     host: ip,
@@ -43,6 +49,7 @@ export function openDaemonNode<Message extends NamedMessage>(
     ...(advertisePort === undefined ? {} : { advertisePort }),
     listener: handlers.listener,
     guard: guardOrigin && originGuard(guardOrigin),
+    refusal,
     knows: (id) => handlers.isProcess(id) || handlers.isAuthenticationProcess(id),
     isFromFramework: handlers.isFromFramework,
     onMessage: (message) => {
