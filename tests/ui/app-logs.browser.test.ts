@@ -8,13 +8,13 @@ import { scratchDir } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-test("shows the output of all instances in time order, and the output of the last failure", async (context) => {
+test("shows the output of all instances in time order, and the output of the last failure, and searches them", async (context) => {
   need(context, "chromium");
   const { path, remove } = scratchDir("app-logs");
   context.onTestFinished(remove);
   await using cluster = await startCluster();
   // The first task crashes. Then the two instances take turns. A line gets its time when it reaches the log, which ends the turn.
-  const crash = `mkdir ${path}/crashed 2>/dev/null && { printf 'no database' >&2; exit 3; }`;
+  const crash = `mkdir ${path}/crashed 2>/dev/null && { printf 'Échec %0150000d Ende\\nno database' 0 >&2; exit 3; }`;
   const print = `echo line $n; until grep -qx "line $n" stdout; do sleep 0.05; done`;
   const turn = `until [ -e ${path}/turn$n ]; do sleep 0.05; done; sleep 0.2; ${print}; touch ${path}/turn$((n + 1))`;
   const own = `mkdir ${path}/turn1 2>/dev/null && own="1 3" || own="2 4"`;
@@ -38,4 +38,15 @@ test("shows the output of all instances in time order, and the output of the las
   await page.getByRole("button", { name: "Last failure" }).click();
   await log.getByText("no database").waitFor();
   expect(await numbers()).toBe("");
+
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=logs`);
+  await page.getByText("All releases").click();
+  const search = async (pattern: string): Promise<void> => {
+    await page.getByRole("searchbox").fill(pattern);
+    await page.getByRole("button", { name: "Search" }).click();
+  };
+  await search("^échec.* ende$");
+  await expect.poll(() => page.getByRole("region", { name: "/web" }).textContent()).toMatch(/^[^\n]*Échec 0{150000} Ende\n$/);
+  await search("(0+)+e");
+  await page.getByRole("alert").getByText("The pattern takes too long").waitFor();
 });
