@@ -43,9 +43,12 @@ beforeAll(async () => {
   );
   const redirect_uris = [url, `https://${host}`].map((origin) => `${origin}/v2/cluster/sso/callback`);
   const oidc = new Provider(issuer, {
-    clients: [{ client_id: "mesolite", client_secret: "s3cret", redirect_uris }],
+    clients: [
+      { client_id: "mesolite", client_secret: "s3cret", redirect_uris, grant_types: ["authorization_code", "refresh_token"] },
+    ],
     claims: { email: ["email"], groups: ["groups"] },
-    findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, email: `${sub}@example.com`, groups: groups[sub] }) }),
+    findAccount: (_, sub) =>
+      groups[sub] && { accountId: sub, claims: () => ({ sub, email: `${sub}@example.com`, groups: groups[sub] }) },
   });
   await listenOn(a.host, 9000, provider.on("request", oidc.callback()));
 }, 400_000);
@@ -181,7 +184,7 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
 
   test("single sign-on follows the provider's groups, and the administrator logs in without it", async () => {
     await a.run(
-      `mesolite config set login.issuer=${issuer} login.client_secret=s3cret login.issuer_ca="$(cat test-ca.pem)" login.roles=developers=/shop,staff=viewer`,
+      `mesolite config set login.issuer=${issuer} login.client_secret=s3cret login.issuer_ca="$(cat test-ca.pem)" login.roles=developers=/shop,staff=viewer login.check_seconds=2`,
     );
     await using browser = await openBrowserOn(a);
     const { page } = browser;
@@ -207,6 +210,14 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
     expect(await logInCli(`https://${host}`)).toContain("as ann@example.com (deployer)");
     expect(await a.run(asUser("ann", "mesolite logs /shop/web; mesolite token create anns"))).toContain("open");
     await expect(a.run(asUser("ann", "mesolite user reset"))).rejects.toThrow("cannot have a password");
+    const annsToken = () => a.run("mesolite token list");
+    groups.ann = [];
+    await expect.poll(annsToken, slowly).toMatch(/^anns .* suspended/m);
+    groups.ann = ["developers"];
+    await expect.poll(annsToken, slowly).not.toContain("suspended");
+    delete groups.ann;
+    await expect.poll(annsToken, slowly).toMatch(/^anns .* suspended/m);
+    await expect(a.run(asUser("ann", "mesolite apps"))).rejects.toThrow("mesolite login");
     groups.ann = ["staff"];
     expect(await logInCli("")).toContain("(viewer)");
     await a.run(asUser("ann", "mesolite logout"));
