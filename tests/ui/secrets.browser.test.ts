@@ -6,7 +6,7 @@ import { startApps, startCluster } from "./cluster.ts";
 import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 
-test("sets a missing secret from the app's page, lists its users, and replaces and deletes it", async (context) => {
+test("sets a missing secret from the app's page, lists its users, and replaces, deletes and restores it", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   const env = { DB_PASSWORD: { secret: "db" } };
@@ -41,6 +41,17 @@ test("sets a missing secret from the app's page, lists its users, and replaces a
   await dialog.getByText("It is used by /web").waitFor();
   await dialog.getByRole("button", { name: "Delete" }).click();
   await page.getByText("There are no secrets yet").waitFor();
+
+  const earlier = page.getByRole("table", { name: "Earlier values" }).getByRole("row");
+  const choose = async (text: string, name: string) => {
+    await earlier.filter({ hasText: text }).getByRole("button", { name }).click();
+    await dialog.getByRole("button", { name }).click();
+    await dialog.waitFor({ state: "hidden" });
+  };
+  await choose("Replaced", "Destroy");
+  barriers.push(...(await checkAppearance(page, "earlier-values", earlier.filter({ hasText: "Destroyed" }))));
+  await choose("Deleted", "Restore");
+  await row.waitFor();
 
   await page.getByRole("button", { name: "Add a registry login" }).click();
   for (const [label, text] of Object.entries({ Registry: "r.example:5000", Team: "eng", "User name": "ci", Password: "x" }))
@@ -80,6 +91,8 @@ test("sets a missing secret from the app's page, lists its users, and replaces a
   await dialog.getByRole("button", { name: "Replace" }).click();
   await dialog.waitFor({ state: "hidden" });
   expect(await stored()).toEqual(["mine"]);
+  await choose("TAG", "Restore");
+  expect(await stored()).toEqual(["theirs"]);
   expect(barriers).toEqual([]);
   expect(errors.filter((trouble) => !trouble.includes("422"))).toEqual([]);
 });

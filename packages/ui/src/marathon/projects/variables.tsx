@@ -11,6 +11,7 @@ import type { CellColumn } from "../../shared/table-layout.tsx";
 import { marathon } from "../client.ts";
 import { TextField } from "../cluster/text-field.tsx";
 import { messages } from "../messages.ts";
+import { EarlierValues } from "../secrets/earlier-values.tsx";
 import { useAction } from "../use-action.ts";
 import { useReplaced } from "../use-replaced.tsx";
 import { projectMessages as texts } from "./messages.ts";
@@ -91,6 +92,7 @@ export function Variables({ id }: { id: string }): ReactNode {
           empty={texts.noVariables}
         />
       )}
+      {data && <EarlierValues project={id} mayChange={data.mayChange} />}
       {edit && <EditDialog id={id} {...edit} close={() => setEdit(undefined)} />}
     </>
   );

@@ -19,7 +19,7 @@ export const releaseMessages = catalogue({
     snapshot: "Deployed without a release",
     rollBackTo: (n: number) => `Roll back to release ${n}`,
     returnHere: "Restore",
-    scope: "Data and the secrets of successful releases stay as they are, and no migration runs.",
+    scope: "Data, and the secrets and stored variables of successful releases, stay as they are, and no migration runs.",
     effects: {
       create: "returns, with its retained data",
       update: "returns to its earlier definition",
@@ -44,7 +44,7 @@ export const releaseMessages = catalogue({
     snapshot: "未通过发布部署",
     rollBackTo: (n) => `回滚到发布 ${n}`,
     returnHere: "恢复",
-    scope: "数据和已成功发布的密钥保持不变，也不会运行迁移。",
+    scope: "数据以及已成功发布的密钥和存储的变量保持不变，也不会运行迁移。",
     effects: { create: "将恢复，并使用保留的数据", update: "将恢复到较早的定义", remove: "将被移除，其卷会保留" },
   },
 });

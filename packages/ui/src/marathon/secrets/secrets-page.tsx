@@ -10,6 +10,7 @@ import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { useAction } from "../use-action.ts";
+import { EarlierValues } from "./earlier-values.tsx";
 import { messages } from "./messages.ts";
 import { deleteSecret, secrets } from "./secrets.ts";
 import { Users, usersText } from "./users.tsx";
@@ -53,6 +54,7 @@ export function SecretsPage(): ReactNode {
           />
         </MaybeStale>
       )}
+      {data && <EarlierValues />}
       <Suspense>
         {isAddingLogin && <RegistryLogin close={() => setAddingLogin(false)} />}
         {login && <RegistryLogin key={set} login={login} close={close} />}
