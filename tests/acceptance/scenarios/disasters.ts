@@ -136,19 +136,24 @@ export function disasters(): void {
     expect(await asAdmin("context show --ca")).toBe(ca);
   });
 
-  step("a backup from before that brings back a deleted app, secret and user, and a truncated one is rejected", async () => {
-    await on.laptop.run("mesolite remove /web; mesolite secret remove greeting; mesolite user remove vera");
-    const truncated = await on.laptop.attempt("head -c 1000 first.backup > cut.backup; mesolite restore cut.backup --yes");
-    expect(truncated).toEqual({ status: 1, output: expect.stringContaining("Nothing was changed") });
-    expect(await on.laptop.run("mesolite restore first.backup --dry-run")).toContain("/web");
-    expect(await runningIds("/web")).toEqual([]);
+  step(
+    "a backup from before that brings back a deleted app and user, but the secret only on request, and a truncated one is rejected",
+    async () => {
+      await on.laptop.run("mesolite remove /web; mesolite secret remove greeting; mesolite user remove vera");
+      const truncated = await on.laptop.attempt("head -c 1000 first.backup > cut.backup; mesolite restore cut.backup --yes");
+      expect(truncated).toEqual({ status: 1, output: expect.stringContaining("Nothing was changed") });
+      expect(await on.laptop.run("mesolite restore first.backup --dry-run")).toContain("/web");
+      expect(await runningIds("/web")).toEqual([]);
 
-    await on.laptop.run("mesolite restore first.backup --yes");
-    await poll(healthyWebHosts).toHaveLength(3);
-    await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${addressOf("b")}`)).toMatch(/ hello$/);
-    expect(await on.laptop.run("mesolite user list")).toMatch(/^vera .* suspended/m);
-    expect(await runningIds("/db")).toEqual(dbTasks);
-  });
+      expect(await on.laptop.run("mesolite restore first.backup --yes")).toContain("STAY SO: greeting");
+      expect(await on.laptop.run("mesolite secret list")).not.toContain("greeting");
+      await on.laptop.run("mesolite secret restore greeting");
+      await poll(healthyWebHosts).toHaveLength(3);
+      await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${addressOf("b")}`)).toMatch(/ hello$/);
+      expect(await on.laptop.run("mesolite user list")).toMatch(/^vera .* suspended/m);
+      expect(await runningIds("/db")).toEqual(dbTasks);
+    },
+  );
 
   step("without a quorum, a virtual IP stops sending to the dead machines", async () => {
     await asAdmin("scale /web 4");
