@@ -267,10 +267,13 @@ describe("statuses, headers and errors", () => {
   const many = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`k${i}`, i]));
   const tenMegabytes = 10 * 2 ** 20;
   it.each<[string, string, string, number]>([
-    ["an app with one long text", "/v2/apps", JSON.stringify({ id: "/a", cmd: "x".repeat(tenMegabytes) }), 413],
-    ["an app of brackets", "/v2/apps", "[".repeat(tenMegabytes), 413],
-    ["a pod of numbers", "/v2/pods", `[${"1,".repeat(tenMegabytes / 2)}1]`, 413],
-    ["a job with as many labels", "/v1/jobs", JSON.stringify({ id: "a", labels: many(500_000) }), 413],
+    ["an app whose ID has very many levels", "/v2/apps", JSON.stringify({ id: "a/".repeat(20_000), cmd: "x" }), 422],
+    ["a group whose ID has very many levels", "/v2/groups", JSON.stringify({ id: "a/".repeat(20_000) }), 422],
+    ["a group with very many fields", "/v2/groups", JSON.stringify({ id: "/g", ...many(500_000) }), 400],
+    ["a group with very many values", "/v2/groups", `[${`[${"{},".repeat(90_000)}{}],`.repeat(20)}[]]`, 400],
+    ["a group with very many invalid apps", "/v2/groups", JSON.stringify({ id: "/g", apps: Array(90_000).fill(1) }), 422],
+    ["very many groups", "/v2/apply", JSON.stringify(Object.keys(many(50_000)).map((id) => ({ id, apps: [] }))), 422],
+    ["very many variables", "/v2/variables/shop", JSON.stringify({ set: many(90_000) }), 422],
     ["a group of brackets", "/v2/groups", "[".repeat(tenMegabytes), 400],
     ["a group of unclosed quotes", "/v2/groups", `{"${'\\"'.repeat(tenMegabytes / 2)}`, 400],
     ["a group with an oversized app", "/v2/groups", JSON.stringify({ id: "/g", apps: [{ id: "a", env: many(20_000) }] }), 422],

@@ -91,9 +91,9 @@ describe("groups", () => {
   });
 });
 
-it("reports only some of the errors of an app that has over 100,000 of them", () => {
+it("reports only some of the errors of an app that has 100,000 of them", () => {
   const c = cluster(1);
-  const wrong = Array.from({ length: 200_000 }, () => 1);
+  const wrong = Array.from({ length: 100_000 }, () => 1);
   for (const app of [
     sleepApp("a", 1, { fetch: wrong }),
     sleepApp("a", 1, { constraints: wrong }),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { NewUser } from "@mesolite/api";
+import { clusterApiOperations, type NewUser } from "@mesolite/api";
 import { withFakeZooKeeper } from "./test-cluster.ts";
 
 const rejects = (request: Promise<unknown>, code: string) => expect(request).rejects.toMatchObject({ code });
@@ -36,6 +36,17 @@ test("users are added, reset and removed, and every machine follows", async () =
     await rejects(client.addUser({ name: "eve", role: "admin" }), "forbidden");
     await rejects(client.removeUser("ann"), "forbidden");
     await rejects(client.resetPassword("admin"), "forbidden");
+  }
+
+  // Every route checks the access and the size first. The two that take a file have their own limits.
+  const oversized = (login, { method, path }) =>
+    a.client(login).connection.request(method, `/v2/cluster${path.replace(/\{\w+\}/g, "x")}`, {
+      body: " ".repeat(2 ** 16 + 1),
+      headers: { "Content-Length": String(2 ** 16 + 1) },
+    });
+  for (const operation of Object.values(clusterApiOperations).filter(({ method }) => method !== "GET")) {
+    if (operation.access === "admin") await rejects(oversized(loginOf(ann), operation), "forbidden");
+    if (operation.body?.shape.type !== "string") await rejects(oversized(undefined, operation), "payloadTooLarge");
   }
 
   const renewed = await a.client(loginOf(ann)).resetPassword("ann");

@@ -1,7 +1,10 @@
 import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { maxBodyBytesOf, type Operation, operations } from "@mesolite/api";
 import { operatorToken } from "@mesolite/http-api";
 import type { Daemon } from "@mesolite/service";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -10,17 +13,18 @@ import * as start from "../../../cluster/test/start.ts";
 const key = "0123456789abcdef0123456789abcdef";
 const dir = mkdtempSync(join(tmpdir(), "mesolite-rights-"));
 const rule = (name: string, member: string, ...values: string[]) => ({ principals: { values: [name] }, [member]: { values } });
-const apps = [rule("olga", "apps", "/", "/%"), rule("ann", "apps", "/eng/%")];
+const apps = [rule("olga", "apps", "/", "/%"), rule("ann", "apps", "/eng/%"), rule("root", "apps", "/%")];
 let marathon: Daemon;
 let master: Daemon;
 let agent: Daemon;
 
 beforeAll(async () => {
   const people = join(dir, "people");
-  writeFileSync(people, "ann a\nolga o\neve e\nvic v\n", { mode: 0o600 });
+  writeFileSync(people, "ann a\nolga o\neve e\nvic v\nroot r\n", { mode: 0o600 });
   const parts = [rule("ann", "parts", "events"), rule("olga", "parts", "events", "config")];
   const viewers = [...apps, rule("vic", "apps", "/", "/%")];
-  const acls = { permissive: false, view_apps: viewers, create_apps: apps, update_apps: apps, view_marathon: parts };
+  const ofRoot = { update_marathon: [rule("root", "parts", "config")], watch_services: [rule("root", "watcher_kinds", "dns")] };
+  const acls = { permissive: false, ...ofRoot, view_apps: viewers, create_apps: apps, update_apps: apps, view_marathon: parts };
   master = await start.master();
   agent = await start.agent(join(dir, "agent"), master);
   writeFileSync(join(dir, "key"), key, { mode: 0o600 });
@@ -122,4 +126,34 @@ test("one user's observers of the services are limited, and leave room for anoth
   expect(responses.map(({ status }) => status).filter((status) => status !== 200)).toEqual([503]);
   expect(responses.at(-1).status).toBe(200);
   for (const { body } of responses) await body.cancel();
+});
+
+/** @returns the status and the error code */
+function sendBody(login: string, { method, path }: Operation, content: Buffer): Promise<string> {
+  const headers = { Authorization: headerOf(login), "Content-Length": content.length };
+  return new Promise((resolve, reject) => {
+    const sent = request(marathon.url + path.replace(/\{\w+\}/g, "eng"), { method, headers, agent: false }, (response) => {
+      void json(response)
+        .then((body) => resolve(`${response.statusCode} ${body.code}`), reject)
+        .finally(() => sent.destroy());
+    });
+    sent.on("error", reject).end(content);
+  });
+}
+
+test("every route rejects a body above its limit", async () => {
+  const invalid = Buffer.alloc(64 * 2 ** 20 + 1, "{");
+  const limited = Object.entries(operations).filter(([, operation]) => maxBodyBytesOf(operation) !== Infinity);
+  expect(Object.keys(operations).length - limited.length).toBe(4); // The uploads, which are streamed.
+  for (const [id, operation] of limited) {
+    const content = invalid.subarray(0, maxBodyBytesOf(operation) + 1);
+    expect(await sendBody("root:r", operation, content), id).toBe("413 payloadTooLarge");
+  }
+});
+
+test("every route denies a caller without its permission before it looks at the size or the content", async () => {
+  const invalid = Buffer.alloc(3 * 2 ** 20, "{");
+  for (const [id, operation] of Object.entries(operations).filter(([, { body }]) => body))
+    for (const login of ["eve:e", ...(["planPorts", "explainConnection"].includes(id) ? [] : ["vic:v"])])
+      expect(await sendBody(login, operation, invalid), id).toBe("403 forbidden");
 });
