@@ -48,7 +48,7 @@ export const groupShellSchema = object({
   apps: unparsedListSchema.optional(),
   pods: unparsedListSchema.optional(),
   groups: unparsedListSchema.optional(),
-  dependencies: dependencies.optional(),
+  dependencies: dependencies.max(1000).optional(),
   scaleBy: number("Multiplies the instance count of every app in the group, rounding up.").min(0).optional(),
   version: string("Rolls the group back to this version.").optional(),
   enforceRole: enforceRole.optional(),

@@ -2,7 +2,7 @@ export * from "./errors.ts";
 export type { AnySchema, Fields, Infer, Input, ObjectSchema, Parsed, Schema } from "./schema.ts";
 export { toJsonSchema } from "./json-schema.ts";
 export { clusterOpenApiDocument, openApiDocument } from "./openapi.ts";
-export { errorsOf, type Operation, pathParameters, pathPatternOf } from "./operation.ts";
+export { errorsOf, maxBodyBytesOf, type Operation, pathParameters, pathPatternOf, permissionsOf } from "./operation.ts";
 export * from "./operations.ts";
 
 export type {

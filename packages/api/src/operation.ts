@@ -11,6 +11,8 @@ export interface Response {
 
 export type Errors = Readonly<Record<number, readonly ErrorCode[]>>;
 
+type Permission = `${"view" | "create" | "update" | "delete"}_apps` | `${"view" | "update"}_marathon` | "watch_services";
+
 export interface Operation {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   /** An OpenAPI path template. Its parameters are keys of `pathParameters`. */
@@ -19,11 +21,28 @@ export interface Operation {
   readonly query?: Readonly<Record<string, AnySchema>>;
   /** The schema of the request body by media type. */
   readonly body?: Readonly<Record<string, AnySchema>>;
+  /** See {@link maxBodyBytesOf} for the default. It is `Infinity` if the handler streams the body, under a limit of its own. */
+  readonly maxBodyBytes?: number;
+  /** The server reads the body only if the caller has one of these permissions for something. See {@link permissionsOf}. */
+  readonly permissions?: readonly Permission[];
   readonly responses: Readonly<Record<number, Response>>;
   /** The errors of this route, in addition to the common ones that {@link errorsOf} adds. */
   readonly errors?: Errors;
   /** True if the route forwards an agent's error responses, which are plain text. */
   readonly forwardsErrors?: true;
+}
+
+/** For a group or a list, which may have thousands of definitions. */
+export const bulkBodyBytes = 64 * 2 ** 20;
+
+/** The default is the size limit of one definition in Apache Marathon's store. Clients also send `{}` where no body is needed. */
+export function maxBodyBytesOf({ body, maxBodyBytes }: Operation): number {
+  return maxBodyBytes ?? (body ? 2 ** 20 : 2 ** 16);
+}
+
+/** By default, a route that takes a body is for the callers who may change some app. */
+export function permissionsOf({ body, permissions }: Operation): readonly Permission[] {
+  return permissions ?? (body ? ["update_apps", "create_apps", "delete_apps"] : []);
 }
 
 /** The parameters that path templates can use. If `hasSlashes` is set, the value may span several path segments. */

@@ -1,10 +1,12 @@
-import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
+import { maxBodyBytesOf, type Operation, pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { FairShares } from "@mesolite/base";
 import {
   type ApiResponse as CoreResponse,
   forbidden,
+  forbiddenWhateverBody,
+  operationAt,
   handleApi,
   type MarathonAction,
   type MarathonEvent,
@@ -20,11 +22,13 @@ import {
 import {
   type HttpResponse,
   createHttpApp,
+  drainBody,
   type Handler,
   type HttpRequest,
   originGuard,
   rejectCrossOrigin,
   taken,
+  withBodyLimit,
 } from "@mesolite/net";
 import { isResponseClosed } from "@mesolite/net/node-internals";
 import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes } from "@mesolite/service";
@@ -177,7 +181,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     explainConnection: (request) => explainConnection(request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
-      refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),
+      refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody()).toString()),
     listArtifacts: artifacts.list,
     uploadArtifact: artifacts.upload,
     postArtifact: artifacts.upload,
@@ -207,9 +211,23 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     // Apache Marathon serves its API documentation here.
     redirectHelp: redirectTo("/v2/openapi.json"),
   };
-  for (const [id, { method, path }] of Object.entries(serverOperations))
-    app.route(method === "GET" ? ["GET", "HEAD"] : method, routerPathOf(path), handlers[id as ServerOperationId]);
-  app.route("*", "*", withClassicResponses(read));
+  const serveCore = withClassicResponses(read);
+  /** Checks the permission and the size that the route's row states, before the handler sees the content. */
+  const admit = (request: HttpRequest, operation: Operation, handle: Handler): ReturnType<Handler> => {
+    const refusal = operation.body && forbiddenWhateverBody(parts.state(), caller(request), operation);
+    if (refusal) return drainBody(request.raw).then(() => errorResponse(403, "forbidden", refusal.message));
+    return withBodyLimit(request, maxBodyBytesOf(operation), handle);
+  };
+  for (const [id, operation] of Object.entries(serverOperations))
+    app.route(operation.method === "GET" ? ["GET", "HEAD"] : operation.method, routerPathOf(operation.path), (request) =>
+      admit(request, operation, handlers[id as ServerOperationId]),
+    );
+  app.route("*", "*", (request) => {
+    const operation = operationAt(request.method, decodePath(request.path));
+    // The error for an unknown route needs no body.
+    if (!operation) return serveCore({ ...request, readBody: () => Promise.resolve(new Uint8Array()) });
+    return admit(request, operation, serveCore);
+  });
   return acceptClassicBase(app.listener);
 }
 

@@ -13,6 +13,7 @@ export { forbiddenCertificateKeys, secretPath } from "./permissions/permissions.
 export * from "./runspec/app/app.ts";
 export * from "./runspec/timestamp.ts";
 export * from "./model/mismatch.ts";
+export { forbiddenWhateverBody, operationAt } from "./api/admit-request.ts";
 export { withCommonHeaders } from "./api/find-route.ts";
 export { imageLookup } from "./api/image-lookup.ts";
 export { listNotices, recentReleases, unsettledApps } from "./api/list-notices.ts";

@@ -4,7 +4,7 @@ import { appSummaryListSchema } from "../app-summary.ts";
 import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, versionListSchema } from "../apps.ts";
 import { deploymentResultSchema } from "../deployments.ts";
 import { appExplanationSchema } from "../explain.ts";
-import { dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
+import { bulkBodyBytes, dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
 import { array, boolean, union } from "../schema.ts";
 import { killedTaskSchema, taskListSchema } from "../tasks.ts";
 import {
@@ -69,6 +69,7 @@ export const appOperations = {
     summary: "Create or update several apps",
     query: { ...change, partialUpdate },
     body: json(appUpdates),
+    maxBodyBytes: bulkBodyBytes,
     responses: deployed,
     errors: changeErrors("appNotFound"),
   },
@@ -78,6 +79,7 @@ export const appOperations = {
     summary: "Update fields of several apps",
     query: change,
     body: json(appUpdates),
+    maxBodyBytes: bulkBodyBytes,
     responses: deployed,
     errors: changeErrors("appNotFound"),
   },

@@ -34,6 +34,7 @@ export const clusterOperations = {
     path: "/v2/secrets/{name}",
     summary: "Set a secret; running tasks keep the previous value",
     body: json(secretValueSchema),
+    maxBodyBytes: 2 * 2 ** 20, // The error for a larger value names the limit of a secret.
     responses: { 200: returns(secretSchema, "The secret was updated."), 201: returns(secretSchema, "The secret was created.") },
     errors: { 409: ["featureDisabled"], 422: ["invalidParameter", "validationFailed"] },
   },
@@ -108,6 +109,8 @@ export const clusterOperations = {
     path: "/v2/services::plan",
     summary: "Check which listen ports are available, and propose alternatives; changes nothing",
     body: json(portPlanRequestSchema),
+    maxBodyBytes: 2 ** 18,
+    permissions: ["view_apps", "update_apps"],
     responses: { 200: returns(portPlanSchema) },
     errors: { 422: ["validationFailed", "invalidField"] },
   },
@@ -180,6 +183,7 @@ export const clusterOperations = {
     summary: "Move all instances off an agent, starting their replacements first; with `lastStep`, drain the agent",
     query: { dryRun: dryRun.describe("Only reports what would happen to each app.") },
     body: json(evacuationRequestSchema),
+    permissions: ["update_marathon"],
     responses: {
       200: returns(evacuationSchema, "The options of the evacuation were replaced, or the request was a dry run."),
       201: returns(evacuationSchema, "The evacuation has started."),

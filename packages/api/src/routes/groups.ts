@@ -2,7 +2,7 @@
 import { appListSchema, groupVersionListSchema, versionsSchema } from "../apps.ts";
 import { deploymentResultSchema, deploymentSchema } from "../deployments.ts";
 import { applyResultSchema, definitionsSchema, groupPatchSchema, groupSchema, groupUpdateSchema } from "../groups.ts";
-import { dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
+import { bulkBodyBytes, dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
 import { array, enumOf, union } from "../schema.ts";
 import { taskIdsSchema, taskListSchema } from "../tasks.ts";
 import {
@@ -50,6 +50,7 @@ export const groupOperations = {
     summary: "Kill tasks by ID",
     query: kill,
     body: json(taskIdsSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: { 200: killed(taskListSchema) },
     errors: changeErrors(),
   },
@@ -67,6 +68,7 @@ export const groupOperations = {
     summary: "Create a group",
     query: change,
     body: json(groupUpdateSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: groupCreated,
     errors: changeErrors("groupNotFound"),
   },
@@ -76,6 +78,7 @@ export const groupOperations = {
     summary: "Update the root group, or create or update the group whose ID is in the request body",
     query: change,
     body: json(groupUpdateSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: groupStored,
     errors: changeErrors("groupNotFound"),
   },
@@ -147,6 +150,7 @@ export const groupOperations = {
     summary: "Create the group with this ID, or a subgroup of it",
     query: change,
     body: json(groupUpdateSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: groupCreated,
     errors: changeErrors("groupNotFound"),
   },
@@ -156,6 +160,7 @@ export const groupOperations = {
     summary: "Create, update, scale or roll back a group",
     query: change,
     body: json(groupUpdateSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: groupStored,
     errors: changeErrors("groupNotFound"),
   },
@@ -182,6 +187,7 @@ export const groupOperations = {
     summary: "Create or replace several apps, pods and groups atomically",
     query: change,
     body: json(definitionsSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: { 200: changed([applyResultSchema], "All definitions were accepted.") },
     errors: changeErrors("appNotFound", "groupNotFound"),
   },

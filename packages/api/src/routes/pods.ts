@@ -1,7 +1,7 @@
 /** The routes for pods. */
 import { appStateEmbeds } from "../app-state.ts";
 import { versionListSchema, versionsSchema } from "../apps.ts";
-import { embed, type Operation } from "../operation.ts";
+import { bulkBodyBytes, embed, type Operation } from "../operation.ts";
 import { podDefinitionSchema, podFields } from "../pod-definition.ts";
 import { instanceIdsSchema, podInstanceSchema, podStatusSchema } from "../pods.ts";
 import { array, union } from "../schema.ts";
@@ -77,6 +77,7 @@ export const podOperations = {
     summary: "Kill instances of a pod",
     query: { wipe },
     body: json(instanceIdsSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: { 200: returns(array(podInstanceSchema, "The instances that are being killed.")) },
     errors: { 404: ["podNotFound", "instanceNotFound"], 422: ["invalidField"] },
   },

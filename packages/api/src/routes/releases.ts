@@ -1,6 +1,6 @@
 /** The routes for projects, and for the releases of groups. */
 import { applyResultSchema } from "../groups.ts";
-import { dryRun, force, type Operation } from "../operation.ts";
+import { bulkBodyBytes, dryRun, force, type Operation } from "../operation.ts";
 import { projectListSchema, variableChangeSchema, variableListSchema } from "../projects.ts";
 import { releaseListSchema, releaseRequestSchema } from "../releases.ts";
 import { boolean, integer } from "../schema.ts";
@@ -40,6 +40,7 @@ export const releaseOperations = {
     path: "/v2/variables/{groupId}",
     summary: "Set and delete variables, which the next apply uses",
     body: json(variableChangeSchema),
+    maxBodyBytes: 2 * 2 ** 20, // All variables of a project, with escapes.
     responses: { 204: { description: "The changes are stored." } },
     errors: { 404: ["notFound"], 409: ["conflict", "featureDisabled"], 422: ["invalidParameter"] },
   },
@@ -52,6 +53,7 @@ export const releaseOperations = {
       continues: boolean("Makes this the second step of the newest release, so that a rollback undoes both.").default(false),
     },
     body: json(releaseRequestSchema),
+    maxBodyBytes: bulkBodyBytes,
     responses: { 200: changed([applyResultSchema], "All definitions and secrets were accepted.") },
     errors: {
       ...changeErrors("appNotFound", "groupNotFound", "volumeNotFound"),

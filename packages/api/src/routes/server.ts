@@ -46,6 +46,9 @@ const agentFiles = {
 const agentFileErrors: Errors = { 404: ["agentNotFound", "notFound"] };
 const redirect: Operation["responses"] = { 302: { description: "A redirect.", headers: ["Location"] } };
 
+/** Agents, which may only read the store, upload the outputs of their tasks. */
+const streamed = { maxBodyBytes: Infinity, permissions: ["update_apps", "update_marathon", "view_marathon"] } as const;
+
 export const serverHandledOperations = {
   streamEvents: {
     method: "GET",
@@ -98,6 +101,8 @@ export const serverHandledOperations = {
     path: "/v2/services::watch/{watchId}",
     summary: "Report which draining endpoints a watcher still uses; required at least every 15 s",
     body: json(watchReportSchema),
+    maxBodyBytes: 4 * 2 ** 20, // For `maxBusyEndpoints` IDs of ordinary length.
+    permissions: ["watch_services"],
     responses: { 204: { description: "The report was accepted." } },
     errors: { 404: ["notFound"], 422: ["invalidField"] },
   },
@@ -118,6 +123,7 @@ export const serverHandledOperations = {
     path: "/v2/projects::convert",
     summary: "Convert the Compose file of a new project to a release, without deploying it",
     body: json(pastedProjectSchema),
+    maxBodyBytes: 2 ** 18,
     responses: { 200: returns(conversionSchema) },
   },
   listImages: {
@@ -133,6 +139,8 @@ export const serverHandledOperations = {
     path: "/v2/images/{path}",
     summary: "Store an image as GROUP/NAME:TAG",
     body: json(imagePushSchema),
+    maxBodyBytes: 2 ** 19,
+    permissions: ["update_apps", "update_marathon"],
     responses: { 200: returns(storedImageSchema) },
     errors: { ...uploadErrors, 422: ["invalidField"] },
   },
@@ -157,6 +165,8 @@ export const serverHandledOperations = {
     path: "/v2/artifacts::missing",
     summary: "Find out which image layers and project files must be uploaded",
     body: json(blobPathsSchema),
+    maxBodyBytes: 2 ** 19,
+    permissions: ["update_apps", "view_marathon"],
     responses: { 200: returns(blobPathsSchema) },
     errors: { 404: ["featureDisabled"], 422: ["invalidField"] },
   },
@@ -165,6 +175,8 @@ export const serverHandledOperations = {
     path: "/v2/networks::explain",
     summary: "Test a connection from an app, pod or job, and report which step fails",
     body: json(connectionQuerySchema),
+    maxBodyBytes: 4096,
+    permissions: ["view_apps"],
     responses: { 200: returns(connectionExplanationSchema) },
     errors: { 404: ["appNotFound"], 422: ["invalidField"] },
   },
@@ -200,6 +212,8 @@ export const serverHandledOperations = {
     path: "/logging",
     summary: "Change the log level",
     body: json(logLevelChangeSchema),
+    maxBodyBytes: 4096,
+    permissions: ["update_marathon"],
     responses: { 200: returns(logLevelsSchema) },
     errors: { 422: ["validationFailed"] },
   },
@@ -219,6 +233,7 @@ export const serverHandledOperations = {
     path: "/v2/artifacts",
     summary: "Upload an artifact under its file name",
     body: { "multipart/form-data": uploadForm },
+    ...streamed,
     responses: uploaded,
     errors: uploadErrors,
   },
@@ -227,6 +242,7 @@ export const serverHandledOperations = {
     path: "/v2/artifacts/{path}",
     summary: "Upload an artifact",
     body: upload,
+    ...streamed,
     responses: uploaded,
     errors: uploadErrors,
   },
@@ -236,6 +252,7 @@ export const serverHandledOperations = {
     summary: "Upload an artifact",
     query: { sha256: optionalText("The upload is rejected unless its content has this SHA-256 hash.") },
     body: upload,
+    ...streamed,
     responses: uploaded,
     errors: uploadErrors,
   },

@@ -86,6 +86,7 @@ export const volumeContentRoutes = {
     path: "/v2/volume-operations/{operationId}/content",
     summary: "Upload the tar file of an import",
     body: tarFile,
+    maxBodyBytes: Infinity,
     responses: { 204: { description: "The agent has received the file, and the operation continues." } },
     errors: contentErrors,
   },

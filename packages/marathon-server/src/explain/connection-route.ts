@@ -28,7 +28,7 @@ export function connectionRoute(
 ): (request: Pick<HttpRequest, "readBody">, caller: Caller) => Promise<HttpResponse> {
   const running: (string | undefined)[] = [];
   return async (request, caller) => {
-    const text = Buffer.from(await request.readBody(4096)).toString();
+    const text = Buffer.from(await request.readBody()).toString();
     let query: { readonly from?: unknown; readonly to?: unknown } | null;
     try {
       query = JSON.parse(text) as typeof query;

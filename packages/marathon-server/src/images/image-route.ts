@@ -19,7 +19,7 @@ const maxBytes = 2 ** 20;
 
 /** Handles `POST /v2/images::inspect`. */
 export async function inspectImage(parts: ImageRouteParts, request: HttpRequest, caller: Caller): Promise<HttpResponse> {
-  const text = Buffer.from(await request.readBody(maxBytes)).toString();
+  const text = Buffer.from(await request.readBody()).toString();
   let definition: unknown;
   try {
     definition = JSON.parse(text);

@@ -37,8 +37,6 @@ export interface StoredImageParts {
   readonly authorization?: (() => string) | undefined;
 }
 
-/** The configuration of an image has a few kilobytes. */
-const maxBodyBytes = 2 ** 19;
 const nameRule = `must be ${storedImagePrefix}GROUP/NAME:TAG, with a group and a name in lower case`;
 
 /** Reports to the core what its plans need to know about an image. */
@@ -150,7 +148,7 @@ function deniedText({ name }: StoredImageName): string {
 }
 
 async function readBody<S extends AnySchema>(request: HttpRequest, schema: S): Promise<Result<Parsed<S>, HttpResponse>> {
-  const read = readRequest(schema, await request.readBody(maxBodyBytes));
+  const read = readRequest(schema, await request.readBody());
   return read.ok ? read : err({ ...read.error, contentType: "application/json" });
 }
 

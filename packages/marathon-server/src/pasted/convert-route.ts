@@ -8,13 +8,13 @@ import { errorResponse } from "../http/error-response.ts";
 import { responseText } from "../http/response-text.ts";
 import type { ApiCall, ApiReply } from "./convert-pasted.ts";
 
-const limits = { bodyBytes: 2 ** 18, replyChars: 2 ** 23, heapMiB: 96, threads: 2, ms: 30_000 };
+const limits = { replyChars: 2 ** 23, heapMiB: 96, threads: 2, ms: 30_000 };
 
 /** @param callApi handles another request of the same user */
 export function convertRoute(callApi: (request: HttpRequest, target: string, body: unknown) => Promise<HttpResponse>): Handler {
   let threads = 0;
   return async (request) => {
-    const workerData = pastedOf(Buffer.from(await request.readBody(limits.bodyBytes)).toString());
+    const workerData = pastedOf(Buffer.from(await request.readBody()).toString());
     if (threads >= limits.threads)
       return errorResponse(503, "tooManyRequests", "Marathon is converting other files. Retry later");
     const replyOf = async ({ target, body }: ApiCall): Promise<ApiReply> => {

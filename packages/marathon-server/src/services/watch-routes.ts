@@ -22,8 +22,6 @@ export interface WatchRouteParts {
 const maxWatchers = 5_000;
 const maxGroups = 64;
 const hostPattern = /^[\w.:%[\]-]{1,253}$/;
-/** Allows for `maxBusyEndpoints` IDs of ordinary length, and is parsed within a few milliseconds. */
-const maxReportBytes = 4 * 2 ** 20;
 
 export function watchServices(parts: WatchRouteParts, request: HttpRequest, caller: Caller): HttpResponse | typeof taken {
   const parsed = watcherOf(request.query);
@@ -80,7 +78,7 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
 
 /** Needs no permission of its own, because only the principal that opened a stream can report for it. */
 export async function reportWatch({ services }: WatchRouteParts, request: HttpRequest, caller: Caller): Promise<HttpResponse> {
-  const text = new TextDecoder().decode(await request.readBody(maxReportBytes));
+  const text = new TextDecoder().decode(await request.readBody());
   const report = reportOf(text);
   if (!report) {
     const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\` and valid \`ports\` and \`failedRequests\``;

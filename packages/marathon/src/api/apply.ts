@@ -34,6 +34,9 @@ interface Applied {
   readonly apps: Map<string, { readonly index: number; readonly body: unknown }>;
 }
 
+/** Each group takes a pass over all apps. The groups inside it do not. */
+export const maxGroups = 1_000;
+
 export const applyDefinitions: Change = (now, _params, request) => prepareApply(now, request, request.body);
 
 interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "revisionOf" | "copies" | "isolateLater"> {
@@ -50,6 +53,8 @@ export function* prepareApply(
 ): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
+  if (definitions.filter((definition) => definitionKind(definition) === "group").length > maxGroups)
+    return refused(invalid([violation("/", `must not have more than ${maxGroups} groups; nest them, or send several requests`)]));
   for (const definition of definitions.flat()) {
     const id = definitionKind(definition) === "group" ? undefined : idOf(definition);
     const refusal = id === undefined ? undefined : forbiddenIfHidden(now.state, request, id, !now.state.root.apps.has(id));

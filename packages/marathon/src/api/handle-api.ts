@@ -11,7 +11,7 @@ import { parseBody } from "./parse-body.ts";
 import { pinImages } from "./pin-images.ts";
 import type { ApiRequest, Params, PendingExplanation, Simulate } from "./request.ts";
 import type { Route } from "./routes.ts";
-import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
+import { findUnknownFields, needsBody } from "./unknown-fields.ts";
 import { warningHeader } from "./warning-header.ts";
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
@@ -54,11 +54,6 @@ export function handleApi(state: MarathonState, request: ApiRequest, nowMs: numb
 function serve(state: MarathonState, route: Route, params: Params, request: ApiRequest, nowMs: number): ApiResult {
   if ("read" in route) return readResult(state, route.read(state, params, request, nowMs));
   const { requestId, method, path, query, remoteAddress, principal } = request;
-  if (isTooLong(request))
-    return immediate(
-      state,
-      errorResponse(413, "payloadTooLarge", "The definition of an app, pod or job must not exceed 1 MiB of JSON"),
-    );
   const body = parseBody(request);
   if (!body.ok) return immediate(state, errorResponse(400, "invalidJson", "Invalid JSON", body.error));
   if (body.value === undefined && needsBody(method, path)) {
@@ -94,13 +89,6 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   }
   const check = flag(query, "enforce") ? plan : undefined;
   return headers ? { kind: "event", event: { ...event, unknownFields }, headers, check } : { kind: "event", event, check };
-}
-
-/** The size limit of one definition in Apache Marathon's store. */
-const maxDefinitionLength = 2 ** 20;
-
-function isTooLong({ method, path, body = "" }: ApiRequest): boolean {
-  return body.length > maxDefinitionLength && isOneDefinition(method, path);
 }
 
 function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sliced<DryRun>): Sliced<DryRun> {

@@ -6,6 +6,8 @@ import type { ApiRequest } from "./request.ts";
  * are nested groups, which use two levels per group.
  */
 const maxLevels = 100;
+/** Parsing cannot pause, and a value takes far more time and memory than its text. The total is enough for 30,000 apps. */
+const [maxEntries, maxValues] = [100_000, 3_000_000];
 
 /**
  * Parses a request body as JSON, in whichever text encoding the client used.
@@ -16,23 +18,32 @@ export function parseBody({ body, headers }: Pick<ApiRequest, "body" | "headers"
   const text = typeof body === "object" ? decodeText(body, charset) : ok(body ?? "");
   if (!text.ok) return text;
   if (text.value.trim() === "") return ok(undefined);
-  if (isDeeperThan(maxLevels, text.value)) return err(`nested deeper than ${maxLevels} levels`);
-  return parseJsonText(text.value);
+  const problem = exceededLimit(text.value);
+  return problem === undefined ? parseJsonText(text.value) : err(problem);
 }
 
 /**
- * Checks the nesting depth on the raw text. This must happen before parsing, because the parser would allocate ten million arrays
+ * Checks the limits on the raw text. This must happen before parsing, because the parser would allocate ten million arrays
  * for a body of ten million brackets.
  */
-function isDeeperThan(levels: number, text: string): boolean {
-  let depth = 0;
+function exceededLimit(text: string): string | undefined {
+  const outer: number[] = [];
+  let [entries, values] = [1, 0];
   for (let i = 0; i < text.length; i++) {
     const char = text[i];
     if (char === '"') i = endOfString(text, i);
-    else if (char === "]" || char === "}") depth--;
-    else if ((char === "[" || char === "{") && ++depth > levels) return true;
+    else if (char === "]" || char === "}") entries = outer.pop() ?? 1;
+    else if (char === ",") {
+      if (++entries > maxEntries) return `a list or object has more than ${maxEntries} entries`;
+      values++;
+    } else if (char === "[" || char === "{") {
+      if (outer.push(entries) > maxLevels) return `nested deeper than ${maxLevels} levels`;
+      entries = 1;
+      values++;
+    }
+    if (values > maxValues) return `more than ${maxValues} values`;
   }
-  return false;
+  return undefined;
 }
 
 /**

@@ -9,12 +9,7 @@ import { parseBody } from "./parse-body.ts";
 import type { Read } from "./request.ts";
 import { errorResponse, refusalResponse } from "./responses.ts";
 
-/** Enough for the most ports that a request can have, and parsed within a few milliseconds. */
-const maxBodyBytes = 256 * 1024;
-
 export const getPortPlan: Read = (state, _params, request) => {
-  if ((request.body?.length ?? 0) > maxBodyBytes)
-    return errorResponse(413, "payloadTooLarge", "The list of ports must not exceed 256 KiB of JSON");
   const parsed = parseBody(request);
   if (!parsed.ok) return errorResponse(400, "invalidJson", "Invalid JSON", parsed.error);
   const body = readJson(portPlanRequestSchema, parsed.value ?? {});

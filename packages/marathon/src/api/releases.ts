@@ -35,7 +35,7 @@ import { appsWithin } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
-import { prepareApply } from "./apply.ts";
+import { maxGroups, prepareApply } from "./apply.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change, Read } from "./request.ts";
 import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
@@ -47,7 +47,7 @@ import { stuckServices } from "./stuck-services.ts";
 
 /** The body of `POST /v2/releases` as the core receives it. */
 interface SealedRelease {
-  readonly definitions: unknown;
+  readonly definitions: readonly unknown[];
   readonly keep: readonly string[];
   readonly secrets: readonly SentSecret[];
   /** Absent in the recordings of release 0.4.0. */
@@ -82,6 +82,8 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     return rejected("/initialSecrets", "must be a list of names in secrets");
   if (JSON.stringify(projects).length > maxProjectsLength)
     return rejected("/projects", "must not exceed 1 MiB; split the project");
+  if (isObject(projects) && Object.keys(projects).length > maxGroups)
+    return rejected("/projects", `must not have more than ${maxGroups} entries`);
   const origins = readJson(projectsSchema, projects);
   if (!origins.ok) return err(refusalResponse(invalid(nested("/projects", origins.error.violations))));
   if ([copies, isolateLater].some((list) => Array.isArray(list) && list.length > releaseLimits.apps))
@@ -117,9 +119,9 @@ export const createRelease: Change = function* (now, _params, request) {
   const { definitions, keep, secrets, projects: origins = {}, steps } = request.body as SealedRelease;
   const defined = new Set(Object.values(origins).flatMap(({ definedSecrets = [] }) => definedSecrets));
   const sent = secrets.map((one) => ({ ...one, isDefined: defined.has(one.name) }));
-  const ids = (definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id);
+  const ids = new Set((definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id));
   const projects = new Map(Object.entries(origins));
-  const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));
+  const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.has(id));
   if (unlisted !== undefined)
     return refused(invalid([violation("/projects", `${unlisted} is not the absolute ID of a definition`)]));
   const unfit = expiryRefusal(state, request, projects);
@@ -127,7 +129,7 @@ export const createRelease: Change = function* (now, _params, request) {
   // This objection is enforced even if the request does not ask for that.
   const unwanted = now.isDryRun ? undefined : refusalOf(yield* addedExpiries({ state, projects }), request.query);
   if (unwanted) return refused(unwanted);
-  const stuck = ids.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
+  const stuck = definitions.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
   const undone = undoneReleases(state, projects, request.principal, viewOf(state, request));
   let orphans: readonly string[] = [];
   // An unchanged value needs the permission too, because the response would confirm a guess.

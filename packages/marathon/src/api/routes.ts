@@ -1,5 +1,13 @@
 /** Maps the routes declared in `@mesolite/api` to their handlers in the core. */
-import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathPatternOf, toJsonSchema } from "@mesolite/api";
+import {
+  appFields,
+  type CoreOperationId,
+  coreOperations,
+  openApiDocument,
+  type Operation,
+  pathPatternOf,
+  toJsonSchema,
+} from "@mesolite/api";
 import type { ApiRequestEvent } from "../messages.ts";
 import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
@@ -69,7 +77,7 @@ type Handler =
     }
   | { readonly change: Change; readonly sealBody?: SealBody };
 
-export type Route = Handler & { readonly method: string; readonly pattern: RegExp };
+export type Route = Handler & { readonly operation: Operation; readonly method: string; readonly pattern: RegExp };
 
 /**
  * Wraps a read handler so that it requires permission to view the app. A path such as `/eng/*` selects all apps below a group and
@@ -253,8 +261,9 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
 };
 
 /** The first route that matches a request serves it. */
-export const routes: readonly Route[] = Object.entries(coreOperations).map(([id, { method, path }]) => ({
-  method,
-  pattern: pathPatternOf(path),
+export const routes: readonly Route[] = Object.entries(coreOperations).map(([id, operation]) => ({
+  operation,
+  method: operation.method,
+  pattern: pathPatternOf(operation.path),
   ...handlers[id as CoreOperationId],
 }));

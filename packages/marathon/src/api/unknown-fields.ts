@@ -82,15 +82,6 @@ export function needsBody(method: string, path: string): boolean {
   return documentAt(method, path) !== undefined;
 }
 
-/**
- * Returns whether the body is a single app, pod or job, so that the size limit for one definition applies. A group or a list may
- * contain thousands of definitions, and secrets have their own size limit.
- */
-export function isOneDefinition(method: string, path: string): boolean {
-  const document = documentAt(method, path);
-  return document === app || document === pod || document === job;
-}
-
 /** The maximum number of unknown fields to report, so that the header stays readable. */
 const maxReported = 5;
 

@@ -45,14 +45,17 @@ export const listVariables: Read = (state, [path = ""], request) => {
 
 export const sealVariables: SealBody = ([path = ""], body, seal, state) => {
   const rejected = (message: string): ReturnType<SealBody> => err(refusalResponse({ kind: "unprocessable", message }));
-  const [owner, read] = [absoluteId(path), readJson(variableChangeSchema, body)];
+  const owner = absoluteId(path);
   if (owner.length > 200 || !/^(\/[a-z\d][a-z\d.-]*)+\*?$/.test(owner))
     return rejected("Expected the ID of a project, or a pattern such as /shop/pr-*");
+  const sent = Object(body) as { readonly set?: unknown; readonly unset?: unknown };
+  const counts = [sent.set, sent.unset].map((list) => (typeof list === "object" ? Object.keys(list ?? {}).length : 0));
+  if (counts[0]! + counts[1]! > limits.count) return rejected(`A request can change ${limits.count} variables`);
+  const read = readJson(variableChangeSchema, body);
   // The schema's message could reveal a value.
   if (!read.ok) return rejected('The body must be {"set": {"NAME": "VALUE"}, "unset": ["NAME"]}');
   const { set = {}, unset = [] } = read.value;
   if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
-  if (Object.keys(set).length + unset.length > limits.count) return rejected(`A request can change ${limits.count} variables`);
   const sealed: SealedChange["set"][number][] = [];
   for (const [variable, value] of Object.entries(set)) {
     if (!/^[A-Za-z_][\w.-]{0,199}$/.test(variable))

@@ -3,7 +3,8 @@ import { hasLiveTask, isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import { wantedBy } from "../runspec/dependency-graph.ts";
-import { appsWithin, type RootDraft } from "../runspec/root.ts";
+import { ancestorsOf } from "../runspec/path-id.ts";
+import type { RootDraft } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { endedOf, hasFailed } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -64,14 +65,25 @@ function* migrationsBelow(
     yield ids.length > 0 ? 0.5 : 0.02;
   }
   const found = new Set<App>();
+  let byGroup: ReadonlyMap<string, readonly App[]> | undefined;
   for (const id of targets) {
-    const isGroup = root.groups.has(id);
-    for (const app of isGroup ? appsWithin(root, id) : [root.apps.get(id)]) {
-      if (app?.lifecycle !== "once") continue;
+    const apps = root.groups.has(id) ? (byGroup ??= yield* migrationsByGroup(root.apps)).get(id) : [root.apps.get(id)];
+    for (const app of apps ?? []) {
+      if (app?.lifecycle !== "once" || found.has(app)) continue;
       found.add(app);
       for (const next of wantedBy(root, app)) targets.add(next);
     }
-    yield isGroup ? root.apps.size / 100 : 0.01;
+    yield 0.01;
+  }
+  return found;
+}
+
+/** Returns the migrations below each group, at any depth. */
+function* migrationsByGroup(apps: ReadonlyMap<string, App>): Sliced<ReadonlyMap<string, readonly App[]>> {
+  const found = new Map<string, App[]>();
+  for (const app of apps.values()) {
+    if (app.lifecycle === "once") for (const id of ancestorsOf(app.id)) if (!found.get(id)?.push(app)) found.set(id, [app]);
+    yield 0.01;
   }
   return found;
 }

@@ -24,7 +24,9 @@ export function segmentsOf(id: string): string[] {
 
 /** Checks every segment of an app's or group's id (absolute or relative). */
 export function checkId(id: string): Result<string> {
-  return segmentsOf(id).every((part) => segment.test(part)) ? ok(id) : err(invalidIdError);
+  const parts = segmentsOf(id);
+  if (parts.length > maxIdLevels) return err(`must not have more than ${maxIdLevels} levels`);
+  return parts.every((part) => segment.test(part)) ? ok(id) : err(invalidIdError);
 }
 
 /** Checks an app's ID like {@link checkId}, and also rejects the root and IDs whose last segment is reserved. */
@@ -40,9 +42,15 @@ export function parentId(id: string): string {
   return `/${segmentsOf(id).slice(0, -1).join("/")}`;
 }
 
-/** All groups above an id, nearest last: "/a/b/c" -> ["/", "/a", "/a/b"]. */
+/** No app has a deeper ID, because of its length. */
+const maxIdLevels = 100;
+
+/**
+ * All groups above an id, nearest last: "/a/b/c" -> ["/", "/a", "/a/b"]. The list is incomplete for an ID that is too deep to be
+ * valid, because it would take quadratic time.
+ */
 export function ancestorsOf(id: string): string[] {
-  const parts = segmentsOf(id);
+  const parts = segmentsOf(id).slice(0, maxIdLevels);
   return parts.map((_, i) => `/${parts.slice(0, i).join("/")}`);
 }
 

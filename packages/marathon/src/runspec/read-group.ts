@@ -4,7 +4,7 @@ import type { Sliced } from "../slices.ts";
 import type { RawApp } from "./app/app.ts";
 import { nested, type Refused, type Violation } from "./failure.ts";
 import { type RawPod, readRawPod } from "./pod/read-pod.ts";
-import { readDefinition, readJson } from "./read-json.ts";
+import { maxIssues, readDefinition, readJson } from "./read-json.ts";
 
 /** A group or a group update as a client sent it. Nested groups are updates too. */
 export interface RawGroup extends Parsed<typeof groupShellSchema> {
@@ -15,7 +15,7 @@ export interface RawGroup extends Parsed<typeof groupShellSchema> {
 
 /** Parses a group and its contents one app at a time, because a body may contain thousands. */
 export function* readGroup(value: unknown): Sliced<Result<RawGroup, Refused>> {
-  const shell = readJson(groupShellSchema, withoutItems(value));
+  const shell = readDefinition(groupShellSchema, withoutItems(value));
   if (!shell.ok) return shell;
   const { apps: hasApps, pods: hasPods, groups: hasGroups, ...rest } = shell.value;
   const { apps: rawApps = [], pods: rawPods = [], groups: rawGroups = [] } = value as { readonly [name: string]: unknown[] };
@@ -63,6 +63,7 @@ function* readItems<T>(
     const item = yield* read(value);
     if (item.ok) items.push(item.value);
     else for (const found of nested(`${path}(${i})`, item.error.violations)) violations.push(found);
+    if (violations.length >= maxIssues) break;
   }
   return violations.length > 0 ? err({ kind: "json", violations }) : ok(items);
 }

@@ -8,7 +8,7 @@ import { parserOf } from "./parser-of.ts";
  * The maximum number of errors to report. A generated definition may have a hundred thousand errors, and users read only the
  * first few.
  */
-const maxIssues = 1000;
+export const maxIssues = 1000;
 
 /**
  * The maximum number of values in one app, pod or job, including nested ones. Handwritten definitions have about a hundred, and

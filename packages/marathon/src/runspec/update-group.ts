@@ -8,7 +8,7 @@ import type { RawGroup } from "./read-group.ts";
 import { absoluteId, parentId } from "./path-id.ts";
 import { podAsApp } from "./pod/pod-as-app.ts";
 import { newPod } from "./pod/read-pod.ts";
-import { byParent, ensureGroup, putApp, removeGroups, type RootDraft } from "./root.ts";
+import { byParent, ensureGroup, putApp, type RootDraft } from "./root.ts";
 
 /**
  * The state of an update to the group tree: the draft, and the members of each group. The member lists are not kept up to date,
@@ -109,10 +109,7 @@ function* replaceGroups(update: TreeUpdate, id: string, raw: RawGroup): Sliced<R
   if (!raw.groups) return ok(undefined);
   const given = raw.groups.map((group) => absoluteId(group.id ?? ".", id));
   const kept = new Set(given);
-  removeGroups(
-    update.draft,
-    (update.groupsIn.get(id) ?? []).filter((child) => !kept.has(child)),
-  );
+  for (const child of update.groupsIn.get(id) ?? []) if (!kept.has(child)) removeGroup(update, child);
   for (const [i, rawChild] of raw.groups.entries()) {
     const childId = given[i] ?? id;
     if (childId === id || parentId(childId) !== id) {
@@ -124,4 +121,14 @@ function* replaceGroups(update: TreeUpdate, id: string, raw: RawGroup): Sliced<R
   }
   update.groupsIn.set(id, given);
   return ok(undefined);
+}
+
+/** Follows the member lists, because a search of the whole tree for each of many groups would take quadratic time. */
+function removeGroup(update: TreeUpdate, id: string): void {
+  const { draft, appsIn, groupsIn } = update;
+  for (const appId of appsIn.get(id) ?? []) draft.apps.delete(appId);
+  draft.groups.delete(id);
+  for (const child of groupsIn.get(id) ?? []) removeGroup(update, child);
+  appsIn.delete(id);
+  groupsIn.delete(id);
 }

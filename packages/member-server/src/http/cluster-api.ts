@@ -5,12 +5,14 @@ import { challenge } from "@mesolite/http-api";
 import {
   clientAddress,
   createHttpApp,
+  drainBody,
   HttpError,
   type HttpRequest,
   type HttpResponse,
   jsonResponse,
   rejectCrossOrigin,
   trustForwardedAddress,
+  withBodyLimit,
 } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { type AuditLog, HttpAuthenticator } from "@mesolite/service";
@@ -21,6 +23,7 @@ import { type BoundRoutes, type Caller, resolveRoutes } from "./route.ts";
 /** Marathon's default realm, so that a browser reuses its login for the requests that Marathon forwards. */
 const realm = "Mesosphere";
 const unauthenticated = "The cluster API requires a valid user name and password. Run `mesolite login`";
+const maxBodyBytes = 64 * 1024;
 const anonymous: Caller = { principal: "", role: "viewer", groups: [] };
 
 /** The HTTP app of the member daemon. Every error response is `{ code, message }`. */
@@ -37,7 +40,7 @@ export class ClusterApi {
     this.#authenticator = new HttpAuthenticator(auth, log, audit);
     this.#app = createHttpApp({
       errorPage,
-      maxBodyBytes: 64 * 1024,
+      maxBodyBytes,
       guard: (request) =>
         rejectCrossOrigin(request) && errorPage(new HttpError(403, "Pages of other origins are not allowed to make changes")),
       headers: () => ({ "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff" }),
@@ -67,14 +70,18 @@ export class ClusterApi {
 
   #add(routes: Partial<BoundRoutes>): void {
     for (const route of resolveRoutes(routes))
-      this.#app.route(route.method, clusterApiPath + route.path, (request) => {
+      this.#app.route(route.method, clusterApiPath + route.path, async (request) => {
         const caller = route.access === "public" ? anonymous : this.authenticate(request);
-        if (route.access === "admin" && caller.role !== "admin")
+        if (route.access === "admin" && caller.role !== "admin") {
+          await drainBody(request.raw);
           throw new ClusterError(
             "forbidden",
             `Only administrators may do this, and ${caller.principal} has the role ${caller.role}`,
           );
-        return route.handle(request, caller);
+        }
+        // The handler of a file streams it, or reads it under a limit of its own.
+        if (route.body?.shape.type === "string") return route.handle(request, caller);
+        return withBodyLimit(request, maxBodyBytes, (limited) => route.handle(limited, caller));
       });
   }
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { promisify } from "node:util";
 import { brotliDecompress, gunzip, inflate } from "node:zlib";
-import { HttpError } from "./http-app.ts";
+import { HttpError, type HttpRequest } from "./http-app.ts";
 
 const gunzipAsync = promisify(gunzip);
 
@@ -18,11 +18,7 @@ const decompressors: Readonly<Record<string, (bytes: Buffer, options: { maxOutpu
  * @throws HttpError 413 above `maxBytes`, 400 if it is truncated or corrupt, 415 for an unknown encoding
  */
 export async function collectBody(request: IncomingMessage, maxBytes: number): Promise<Uint8Array> {
-  const declared = Number(request.headers["content-length"] ?? 0);
-  if (declared > maxBytes) {
-    await drainBody(request);
-    throw tooLarge(maxBytes);
-  }
+  if (declaresMore(request, maxBytes)) await rejectBody(request, maxBytes);
   const body = await collect(request, maxBytes);
   const encoding = (request.headers["content-encoding"] ?? "").toLowerCase();
   if (encoding === "" || encoding === "identity") return body;
@@ -35,6 +31,28 @@ export async function collectBody(request: IncomingMessage, maxBytes: number): P
     if ((error as { code?: string }).code === "ERR_BUFFER_TOO_LARGE") throw tooLarge(maxBytes);
     throw new HttpError(400, `The body is not valid ${encoding}, as declared by Content-Encoding`);
   }
+}
+
+/**
+ * Calls a handler that can read at most `maxBytes`. A request that declares more is rejected, also if the handler reads no body.
+ * @throws HttpError 413
+ */
+export function withBodyLimit<T>(
+  request: HttpRequest,
+  maxBytes: number,
+  handle: (request: HttpRequest) => T,
+): T | Promise<never> {
+  if (declaresMore(request.raw, maxBytes)) return rejectBody(request.raw, maxBytes);
+  return handle({ ...request, readBody: (limit = maxBytes) => request.readBody(Math.min(limit, maxBytes)) });
+}
+
+function declaresMore({ headers }: IncomingMessage, maxBytes: number): boolean {
+  return Number(headers["content-length"] ?? 0) > maxBytes;
+}
+
+async function rejectBody(request: IncomingMessage, maxBytes: number): Promise<never> {
+  await drainBody(request);
+  throw tooLarge(maxBytes);
 }
 
 function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
