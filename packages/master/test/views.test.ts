@@ -318,3 +318,42 @@ describe("a viewer with few permissions", () => {
     ]);
   });
 });
+
+test("the texts of a Compose task are hidden from a principal that may not enter it", () => {
+  const rules = {
+    view_tasks: [any],
+    view_frameworks: [any],
+    run_tasks: [any],
+    register_frameworks: [any],
+    register_agents: [any],
+  };
+  const acls = { permissive: false, rules: { ...rules, launch_nested_container_sessions_under_parent_with_user: [ann("ANY")] } };
+  const world = new World({ acls });
+  world.newAgent().register();
+  const scheduler = world.newScheduler().subscribe();
+  world.advance(1_000);
+  world.step({ kind: "operatorSubscribed", streamId: "s", principal: "vera" });
+  const effects = world.collectEffects();
+  const [offer] = scheduler.offers;
+  const labels = Object.entries({ MESOLITE_COMPOSE_SERVICE: "web", token: "key-4711", MESOLITE_BEFORE_KILL: "key-4711" });
+  scheduler.launch(
+    offer,
+    taskOn(offer, "t", undefined, {
+      labels: { labels: labels.map(([key, value]) => ({ key, value })) },
+      health_check: { type: "COMMAND", command: { value: "ping key-4711" } },
+      container: { type: "DOCKER", docker: { image: "web", parameters: [{ key: "label", value: "token=key-4711" }] } },
+    }),
+  );
+  world.settle();
+  for (const principal of ["ann", "vera"]) {
+    const viewer = new Viewer(acls, principal);
+    const { get, send } = clientOf(contextOf(world.state, { viewer, allocator: world.master.allocator }), principal);
+    const events = effects.flatMap((effect) => (effect.kind === "publish" ? (visibleEvent(viewer, effect) ?? []) : []));
+    const texts = [
+      ...["/state", "/tasks", "/frameworks"].map((path) => get(path).text),
+      ...["GET_STATE", "GET_TASKS"].map((type) => send({ type }).text),
+      JSON.stringify(events),
+    ];
+    for (const text of texts) expect([text.includes('"web"'), text.includes("key-4711")]).toEqual([true, principal === "ann"]);
+  }
+});

@@ -4,6 +4,7 @@ import { describe, expect, it, test } from "vitest";
 import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../../test/api-request.ts";
 import { commandTask, framework, scalar, World } from "../../../test/world.ts";
 import type { ApiContext } from "../context.ts";
+import { measurable } from "../usage.ts";
 import { attachRefusal } from "./call-refusal.ts";
 import { filesRefusal } from "./files-refusal.ts";
 
@@ -226,4 +227,22 @@ describe("list filtering", () => {
     for (const path of ["/containers", "/monitor/statistics"])
       expect(JSON.parse(textOf(replyOf(requestOf(`GET ${path}`), context).body))).toHaveLength(1);
   });
+});
+
+test("the texts of a Compose task are hidden from a principal that may not enter it", () => {
+  const world = new World().up();
+  const labels = Object.entries({ MESOLITE_COMPOSE_SERVICE: "web", token: "k4711" }).map(([key, value]) => ({ key, value }));
+  const environment = { variables: [{ name: "KEY", value: "k4711" }] };
+  const health_check = { type: "COMMAND", command: { value: "ping k4711" } } as const;
+  world.run(commandTask("t", { labels: { labels }, health_check }, { value: "k4711", environment }));
+  world.containerStarted("t");
+  const views = ["view_frameworks", "view_executors", "view_tasks", "view_containers"] as const;
+  const calls = ["GET_STATE", "GET_EXECUTORS", "GET_TASKS"].map((type) => JSON.stringify({ type }));
+  for (const mayEnter of [true, false]) {
+    const actions = mayEnter ? [...views, "launch_nested_container_sessions_under_parent_with_user" as const] : views;
+    const context = contextOf(world, { viewer: new Viewer(rules(actions), "ann") });
+    const requests = [requestOf("GET /state"), ...calls.map((call) => requestOf("POST /api/v1", headers, call))];
+    const texts = [...requests.map((request) => textOf(replyOf(request, context).body)), JSON.stringify(measurable(context))];
+    for (const text of texts) expect([text.includes('"web"'), text.includes("k4711")]).toEqual([true, mayEnter]);
+  }
 });
