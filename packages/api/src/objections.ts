@@ -54,7 +54,10 @@ const serviceInputSchema = object(
     kind: enumOf(["variable", "file"], "A variable, or a file in `env_file`."),
     name: name("The name or path."),
     state: enumOf(["set", "empty", "unset"], "A file that does not exist is `unset`."),
-    fields: array(name("A path, such as /env/KEY."), "The fields whose values plans must mask because of this input.").max(5000),
+    fields: array(
+      name("A path such as /env/KEY, or /files/PATH for the content of a config."),
+      "The fields whose values plans must mask because of this input.",
+    ).max(5000),
   },
   "A value from outside the Compose files.",
 );

@@ -2,9 +2,10 @@
 import { relative, resolve } from "node:path";
 import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
 import { appSegmentOf, type ComposeInput, type Project } from "./load-project.ts";
-import { entriesOf, field, optionalField, pairsOf, textOf } from "./node-values.ts";
+import { entriesOf, field, itemsOf, optionalField, pairsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
-import { environmentOf } from "./service-fields.ts";
+import { placeOfFile } from "./read-mounts.ts";
+import { environmentOf, labelsOf } from "./service-fields.ts";
 import type { ProjectSecret } from "./service-mounts.ts";
 
 /** The caller identifies the directory, which needs the file system. */
@@ -83,7 +84,17 @@ function inputsOf(service: Node, project: Project): ServiceInput[] {
   for (const owner of [service, field(service, "deploy")])
     for (const [name, node] of entriesOf(optionalField(owner, "labels", pairsOf)))
       addTree(node, [`/labels/${name}`, parameters, "/expose"]);
+  if (field(service, "label_file"))
+    labelsOf(service, project, ({ node, names, variables }) => {
+      for (const name of variables) addVariable(name, node, [...names.map((label) => `/labels/${label}`), parameters]);
+    });
   for (const [key, node] of entriesOf(field(service, "x-mesolite"))) addTree(node, [`/${key}`]);
+  for (const { source, target } of itemsOf(field(service, "configs")).map((node) => placeOfFile(node, "configs"))) {
+    const declaration = field(field(project.root, "configs"), source);
+    const variable = field(declaration, "environment");
+    if (variable) addVariable(textOf(variable), variable, [`/files${target}`]);
+    addTree(field(declaration, "content"), [`/files${target}`]);
+  }
   // The options of a volume's driver often contain a password.
   for (const key of ["volumes", "secrets", "configs", "networks"])
     if (field(service, key)) addTree(field(project.root, key), key === "volumes" ? [parameters] : []);

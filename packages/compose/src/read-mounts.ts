@@ -241,11 +241,17 @@ function fileMount(node: Node, type: "secrets" | "configs", { problems, localFil
   const withAccess = (type === "configs" ? localFiles : statSecret) ? options : undefined;
   const accessKeys = ["mode", "uid", "gid", ...(type === "secrets" ? ["x-mesolite"] : [])];
   warnOfOtherKeys(options, ["source", "target", ...(withAccess ? accessKeys : [])], problems);
-  const source = textOf(options ? requiredField(options, "source") : node);
-  const path = optionalField(options, "target", textOf) ?? source;
-  const target = path.startsWith("/") ? path : `${type === "secrets" ? "/run/secrets" : ""}/${path}`;
+  const { source, target } = placeOfFile(node, type);
   const [uid, gid] = ["uid", "gid"].map((key) => optionalField(withAccess, key, countOf));
   return { node, type, source, target, isReadOnly: true, access: { mode: optionalField(withAccess, "mode", modeOf), uid, gid } };
+}
+
+/** Reads an entry of a service's `secrets` or `configs`. */
+export function placeOfFile(node: Node, type: "secrets" | "configs"): Pick<Mount, "source" | "target"> {
+  const options = node.kind === "map" ? node : undefined;
+  const source = textOf(options ? requiredField(options, "source") : node);
+  const path = optionalField(options, "target", textOf) ?? source;
+  return { source, target: path.startsWith("/") ? path : `${type === "secrets" ? "/run/secrets" : ""}/${path}` };
 }
 
 export function declarationOf(section: string, name: string, use: Node, { root }: Project): Node {

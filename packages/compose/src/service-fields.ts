@@ -96,11 +96,13 @@ interface EnvFileUse {
   readonly variables: ReadonlySet<string>;
 }
 
-export function labelsOf(service: Node, project: Project): ReadonlyMap<string, Label> {
+export function labelsOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): ReadonlyMap<string, Label> {
   const texts = new Map<string, string>();
   for (const item of itemsOf(field(service, "label_file"))) {
     const text = readText(project.readFile, pathOf(item), item);
-    parseEnvFile(pathOf(item), text, variablesAt(item, project), project.problems, false, texts);
+    const variables = new Set<string>();
+    parseEnvFile(pathOf(item), text, noting(variablesAt(item, project), variables), project.problems, false, texts);
+    onFile?.({ node: item, path: pathOf(item), names: [...texts.keys()], variables });
   }
   const position = field(service, "label_file") ?? service;
   const labels = new Map([...texts].map(([name, text]) => [name, { text, position }]));

@@ -176,12 +176,18 @@ it("a value that routes could not serve is not restored", () => {
 });
 
 describe("in a project", () => {
+  const filesOf = (key: string) => ({ sha256: (key === "fresh" ? "f" : "0").repeat(64) });
   const release = (c: FakeCluster, { value = "one", key = "k1", cmd = "v1", cpus = 0.1, origin = {} }, query = "") => {
-    const inputs = [{ kind: "variable", name: "KEY", state: "set", fields: ["/env/URL"] }];
+    const inputs = [{ kind: "variable", name: "KEY", state: "set", fields: ["/env/URL", "/files/conf"] }];
     const services = { "/shop/web": { file: "compose.yaml", inputs } };
     const web = sleepApp("/shop/web", 1, {
       cmd,
       cpus,
+      container: {
+        type: "DOCKER",
+        docker: { image: "web" },
+        volumes: [{ containerPath: "/conf", mode: "RO", files: filesOf(key) }],
+      },
       labels: { MESOLITE_COMPOSE_SERVICE: "web" },
       secrets: { s: { source: secret } },
       env: { S: { secret: "s" }, URL: `db://${key}@db`, CODE: cmd },
@@ -257,6 +263,7 @@ describe("in a project", () => {
     goBack(made);
     made.c.advance(60_000);
     expect(env(made.c)).toMatchObject({ URL: "db://fresh@db", CODE: "v1" });
+    expect(made.c.marathon.state.root.apps.get("/shop/web")!.container!.volumes).toMatchObject([{ files: filesOf("fresh") }]);
     expect(JSON.stringify(made.c.running("/shop/web"))).toMatch(/^(?!.*leaked).*fresh/);
   });
 

@@ -4,7 +4,6 @@ import { type StoredEarlierValue, versionOf } from "../model/earlier-value.ts";
 import type { StoredSecret } from "../model/stored-secret.ts";
 import { variablesOf } from "../model/variables.ts";
 import type { App } from "../runspec/app/app.ts";
-import { keysOfField, valueAt, withValueAt } from "../runspec/field-paths.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { ReleaseRecord } from "../state/release-state.ts";
 import type { ServiceSource } from "../state/service-origins.ts";
@@ -28,8 +27,8 @@ export function variableHistoryOf(
   return { changedAt, releases };
 }
 
-/** The other fields describe the code, its size and its data, which a rollback exists to return to. */
-const settings = /^\/(env\/|labels\/|args$|healthChecks$|beforeKill$|expose$|container\/docker\/parameters$)/;
+/** The other fields describe the code, its size, routes and data, which a rollback exists to return to. */
+const settings = /^\/(env\/|labels\/|files\/|args$|healthChecks$|beforeKill$|container\/docker\/parameters$)/;
 
 /**
  * Returns the earlier definition with the deployed value of each setting that such a variable fills, and the names of the variables.
@@ -55,12 +54,35 @@ export function withDeployedVariables(
     if (time <= filledAt) continue;
     // With `env_file: .env`, each stored variable is in the environment under its own name.
     const fields = [...(inputs.get(name) ?? []), ...(masked.has(`/env/${name}`) ? [`/env/${name}`] : [])];
-    for (const keys of fields.filter((field) => settings.test(field)).map(keysOfField)) {
-      const [then, now] = [valueAt(app, keys), valueAt(deployed, keys)];
+    for (const field of fields.filter((one) => settings.test(one))) {
+      const keys = keysOf(app, field);
+      const [then, now] = [valueAt(app, keys), valueAt(deployed, keysOf(deployed, field))];
       if (then === undefined || now === undefined || isSameJson(then, now)) continue;
       app = withValueAt(app, keys, now);
       kept.add(name);
     }
   }
   return { app, kept: [...kept] };
+}
+
+function keysOf({ container }: App, field: string): readonly string[] {
+  if (field.startsWith("/files/")) {
+    const index = container?.volumes.findIndex(({ containerPath }) => `/files${containerPath}` === field);
+    return ["container", "volumes", String(index), "files"];
+  }
+  // The name of a variable or label may contain slashes.
+  return /^\/(env|labels)\/(.*)$/s.exec(field)?.slice(1) ?? field.split("/").slice(1);
+}
+
+function valueAt(value: unknown, [key, ...rest]: readonly string[]): unknown {
+  if (key === undefined) return value;
+  const hasKey = typeof value === "object" && value !== null && Object.hasOwn(value, key);
+  return hasKey ? valueAt((value as Record<string, unknown>)[key], rest) : undefined;
+}
+
+/** The field must exist. */
+function withValueAt<T>(outer: T, [key, ...rest]: readonly string[], value: unknown): T {
+  if (key === undefined) return value as T;
+  const inner = withValueAt(valueAt(outer, [key]), rest, value);
+  return Array.isArray(outer) ? (outer.with(Number(key), inner) as T) : { ...outer, [key]: inner };
 }
