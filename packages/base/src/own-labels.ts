@@ -97,6 +97,14 @@ export function taskPropertiesOf(
   return propertiesOf({ labels: Object.fromEntries(own.map(({ key, value = "" }) => [key, value])) });
 }
 
+/** Whether a label of a definition encodes a property, and so is no text of the user. */
+export function isOwnLabel(key: string): boolean {
+  return names.some((name) => formats[name].label === key);
+}
+
+/** What a caller reads in place of a value that may come from a variable of a Compose project. */
+export const hiddenValue = "(hidden)";
+
 export function isComposeService(app: Labelled | null | undefined): boolean {
   return propertiesOf(app).composeService !== undefined;
 }

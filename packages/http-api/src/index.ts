@@ -29,6 +29,7 @@ export * from "./auth/policy-denial.ts";
 export * from "./auth/visible-resources.ts";
 export * from "./auth/task-scope.ts";
 export * from "./auth/users.ts";
+export * from "./auth/hidden-values.ts";
 export * from "./auth/viewer.ts";
 export * from "./chunks.ts";
 export * from "./common-routes.ts";

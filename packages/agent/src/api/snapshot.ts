@@ -1,4 +1,4 @@
-import type { Viewer } from "@mesolite/http-api";
+import { isComposeTask, seesValues, type Viewer, withHiddenValues } from "@mesolite/http-api";
 import { tasksOf } from "../state/executor-table.ts";
 import type { ViewOptions, ShownExecutor } from "./executor-view.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
@@ -47,9 +47,17 @@ function filterExecutors(state: AgentState, viewer: Viewer, framework: Framework
   };
   return {
     ...framework,
-    executors: framework.executors.filter(isVisible),
-    completedExecutors: framework.completedExecutors.filter(isVisible),
+    executors: framework.executors.filter(isVisible).map((shown) => readableExecutor(state, viewer, shown)),
+    completedExecutors: framework.completedExecutors.filter(isVisible).map((shown) => readableExecutor(state, viewer, shown)),
   };
+}
+
+/** Hides the texts of a Compose task from a viewer that may not read them. Such a task is its own executor. */
+export function readableExecutor(state: AgentState, viewer: Viewer, shown: ShownExecutor): ShownExecutor {
+  if (viewer.seesAll || !("task" in shown) || !isComposeTask(shown.task.info)) return shown;
+  const { task } = shown;
+  if (seesValues(viewer, userOfTask(state, task), scopeOf(state, task))) return shown;
+  return { ...shown, task: { ...task, info: withHiddenValues(task.info) } };
 }
 
 export function snapshotFramework(framework: FrameworkRecord): FrameworkSnapshot {

@@ -11,7 +11,7 @@ import { containerResources } from "../containers/container-spec.ts";
 import { scopeOf, userOfExecutor } from "./permissions/users.ts";
 import type { ApiContext } from "./context.ts";
 import { type ExecutorView, type ShownExecutor, viewExecutor } from "./executor-view.ts";
-import { snapshotFramework } from "./snapshot.ts";
+import { readableExecutor, snapshotFramework } from "./snapshot.ts";
 
 /** Combines the measured usage of an executor's container with the limits that the agent set. */
 export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | undefined, nowMs: number): ResourceStatistics {
@@ -96,7 +96,7 @@ export function measurable({ state, viewer }: Pick<ApiContext, "state" | "viewer
   return [...state.frameworks.values()].flatMap((framework) =>
     snapshotFramework(framework)
       .executors.filter(isShown)
-      .map((shown) => viewExecutor(shown, viewOptions)),
+      .map((shown) => viewExecutor(readableExecutor(state, viewer, shown), viewOptions)),
   );
 }
 

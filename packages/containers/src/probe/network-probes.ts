@@ -26,7 +26,7 @@ export async function probeHttp(
   sourceFor?: SourceFor,
 ): Promise<CheckResult> {
   let url = urlOf(probe);
-  const failed = (message: string): CheckResult => ({ kind: "failed", message: `GET ${oneLine(url)}: ${message}` });
+  const failed = (message: string): CheckResult => ({ kind: "failed", message: `${requestText(url)}: ${message}` });
   return within(timeoutMs, async (signal) => {
     try {
       for (let hop = 0; hop <= maxRedirects; hop++) {
@@ -64,7 +64,7 @@ export function getErrorText(error: unknown, signal: AbortSignal, timeoutMs: num
 
 /** Describes a check's target, as a prefix for messages. */
 export function probeText(probe: HttpProbe | TcpProbe): string {
-  if (probe.kind === "http") return `GET ${oneLine(urlOf(probe))}`;
+  if (probe.kind === "http") return requestText(urlOf(probe));
   return `TCP connection to ${bracketed(probe.host)}:${probe.port}`;
 }
 
@@ -74,7 +74,7 @@ function urlOf({ scheme, host, port, path }: HttpProbe): string {
 
 function statusResult(url: string, statusCode: number): CheckResult {
   const result: CheckResult = { kind: "http", statusCode };
-  return isGoodResult(result) ? result : { ...result, message: `GET ${oneLine(url)}: status ${statusCode}` };
+  return isGoodResult(result) ? result : { ...result, message: `${requestText(url)}: status ${statusCode}` };
 }
 
 function bracketed(host: string): string {
@@ -116,4 +116,9 @@ export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal
       }),
     other,
   ).catch(refused); // `connect` throws for an invalid port number.
+}
+
+/** Leaves out the query, which may contain a token, because every viewer of the task reads the message. */
+function requestText(url: string): string {
+  return `GET ${oneLine(url.split("?")[0]!)}`;
 }

@@ -81,7 +81,7 @@ async function get(
         ...(wantBody && { body: new TextDecoder().decode(body, { stream: body.length >= bodyBytes }) }),
       };
     } catch (error) {
-      return { kind: "failed", message: `GET ${url}: ${getErrorText(error, signal, timeoutMs)}` };
+      return { kind: "failed", message: `GET ${url.split("?")[0]}: ${getErrorText(error, signal, timeoutMs)}` };
     }
   };
   return within(timeoutMs, request, closing);

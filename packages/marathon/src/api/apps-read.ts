@@ -1,6 +1,7 @@
 import type { AppList, AppResponse, AppWildcardResponse, VersionList } from "@mesolite/api";
 import { viewOf, type Caller } from "../permissions/permissions.ts";
 import { canViewOutput } from "../permissions/agent-files.ts";
+import { readableBy } from "../permissions/hidden-values.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
@@ -37,7 +38,10 @@ export const listApps: Read = (state, _params, request, nowMs) => {
     .add("counts")
     .add("deployments");
   const canView = viewOf(state, request);
-  const apps = appsOf(state.root).filter((app) => canView(app.id) && matches(app));
+  const apps = appsOf(state.root)
+    .filter((app) => canView(app.id))
+    .map(readableBy(state, request))
+    .filter(matches);
   const write = (app: App): string =>
     fields ? selectedInfoText(state, app, embed, nowMs, fields) : appInfoText(state, app, embed, nowMs);
   const isPlain = !fields && !predicate && cmd === "" && id === "" && [...embed].every((name) => plainEmbed.has(name));
@@ -74,12 +78,14 @@ export const getApp: Read = (state, [path = ""], request, nowMs) => {
     .add("deployments")
     .add("lastTaskFailure")
     .add("tasks");
+  const readable = readableBy(state, request);
+  const infoOf = (app: App): AppResponse["app"] => appInfo(state, readable(app), embed, nowMs);
   if (id.endsWith("/*") || id === "/*") {
     const apps = appsBelow(state, id.slice(0, -2) || "/", request);
-    return json<AppWildcardResponse>({ "*": apps.map((app) => appInfo(state, app, embed, nowMs)) });
+    return json<AppWildcardResponse>({ "*": apps.map(infoOf) });
   }
   const app = appAt(state.root, id);
-  return app ? json<AppResponse>({ app: appInfo(state, app, embed, nowMs) }) : refusalResponse({ kind: "appNotFound", id });
+  return app ? json<AppResponse>({ app: infoOf(app) }) : refusalResponse({ kind: "appNotFound", id });
 };
 
 /** Returns the apps below a group that the caller may view. */
@@ -96,12 +102,14 @@ export const listAppVersions: Read = (state, [path = ""], { query }) => {
   return json<VersionList>({ versions: [...versions.keys()].sort().reverse(), history });
 };
 
-export const getAppVersion: Read = (state, [path = "", text = ""]) => {
+export const getAppVersion: Read = (state, [path = "", text = ""], request) => {
   const id = absoluteId(path);
   const version = readVersion(text);
   if (!version.ok) return refusalResponse({ kind: "unprocessable", message: version.error });
   const app = state.versions.get(id)?.get(version.value);
-  return app && !isPod(app) ? json(appToJson(app)) : refusalResponse({ kind: "appNotFound", id, version: version.value });
+  return app && !isPod(app)
+    ? json(appToJson(readableBy(state, request)(app)))
+    : refusalResponse({ kind: "appNotFound", id, version: version.value });
 };
 
 export const listAppTasks: Read = (state, [path = ""], request) => {

@@ -15,6 +15,7 @@ import type { ApiRequestEvent } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
+import { published } from "../permissions/hidden-values.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { RawApp, App } from "../runspec/app/app.ts";
@@ -81,7 +82,7 @@ function scalesManually({ instances, autoscale }: RawApp): boolean {
 
 export function announceApp(turn: Turn, request: ApiRequestEvent, app: App): void {
   keepUnknownFields(turn, app.id, request.unknownFields);
-  const fields = { clientIp: request.remoteAddress, uri: request.path, appDefinition: appToJson(app) };
+  const fields = { clientIp: request.remoteAddress, uri: request.path, appDefinition: appToJson(published(app)) };
   turn.publish("api_post_event", fields, app.id);
 }
 

@@ -35,7 +35,14 @@ export function parseGroupEmbed(values: readonly string[], showsOutput: boolean)
  * Serializes an existing group and the requested embeds as chunks of JSON text. Children are found in one pass over all groups
  * and apps, regardless of the depth of the tree.
  */
-export function groupPieces(state: MarathonState, root: Root, id: string, embed: GroupEmbed, nowMs: number): Iterable<string> {
+export function groupPieces(
+  state: MarathonState,
+  root: Root,
+  id: string,
+  embed: GroupEmbed,
+  readable: (app: App) => App,
+  nowMs: number,
+): Iterable<string> {
   const node = must(root.groups.get(id), id);
   const children = byParent(root.groups.values(), (group) => group.id);
   const within = appsWithin(root, id);
@@ -44,7 +51,7 @@ export function groupPieces(state: MarathonState, root: Root, id: string, embed:
     (app) => app.id,
   );
   const pods = byParent(within.filter(isPod), (pod) => pod.id);
-  const writeApp = (app: App): string => appInfoText(state, app, embed.app, nowMs);
+  const writeApp = (app: App): string => appInfoText(state, readable(app), embed.app, nowMs);
   const writePod = (pod: PodAsApp): string => JSON.stringify(podStatus(state, pod, nowMs));
   function* write(group: GroupNode): Generator<string> {
     const { dependencies, enforceRole } = group;

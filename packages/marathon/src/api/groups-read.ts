@@ -4,6 +4,7 @@ import { rootAt } from "../deployments/old-root.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden, viewOf, visibleRoot, type Caller } from "../permissions/permissions.ts";
 import { canViewOutput } from "../permissions/agent-files.ts";
+import { readableBy } from "../permissions/hidden-values.ts";
 import { appsOf } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { type Root, subjectsOf } from "../runspec/root.ts";
@@ -19,7 +20,7 @@ export const getGroup: Read = (state, [path = "/"], request, nowMs) => {
   const visible = visibleRootWith(state, state.root, id, request);
   if (!visible.ok) return refusalResponse(visible.error);
   const embed = parseGroupEmbed(request.query["embed"] ?? [], canViewOutput(state, request));
-  return { status: 200, body: groupPieces(state, visible.value, id, embed, nowMs) };
+  return { status: 200, body: groupPieces(state, visible.value, id, embed, readableBy(state, request), nowMs) };
 };
 
 /**
@@ -47,7 +48,7 @@ export const listGroupApps: Read = (state, [path = "/"], request, nowMs) => {
     .add("counts")
     .add("deployments");
   const apps = appsOf(visible.value).filter((app) => isWithin(app.id, id));
-  return json<AppList>({ apps: apps.map((app) => appInfo(state, app, embed, nowMs)) });
+  return json<AppList>({ apps: apps.map(readableBy(state, request)).map((app) => appInfo(state, app, embed, nowMs)) });
 };
 
 export const listGroupVersions: Read = (state, [path = "/"], request) => {
@@ -78,5 +79,5 @@ export const getGroupVersion: Read = (state, [path = "/", text = ""], request, n
   const visible = visibleRootWith(state, rootAt(state, version), id, request, version);
   if (!visible.ok) return refusalResponse(visible.error);
   const embed = parseGroupEmbed(request.query["embed"] ?? [], canViewOutput(state, request));
-  return { status: 200, body: groupPieces(state, visible.value, id, embed, nowMs) };
+  return { status: 200, body: groupPieces(state, visible.value, id, embed, readableBy(state, request), nowMs) };
 };

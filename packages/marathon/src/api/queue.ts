@@ -11,6 +11,7 @@ import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
 import { reservedRole } from "../matching/offer-pool.ts";
 import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
+import { readableBy } from "../permissions/hidden-values.ts";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
@@ -30,7 +31,10 @@ export const listQueue: Read = (state, _params, request, nowMs) => {
   const withOffers = request.query["embed"]?.includes("lastUnusedOffers") ?? false;
   const canView = viewOf(state, request);
   const entries = queued(state).filter(([entry]) => canView(entry.appId));
-  return json<Queue>({ queue: entries.map(([entry, app]) => queueItem(entry, shownApp(state, app), withOffers, nowMs)) });
+  const readable = readableBy(state, request);
+  return json<Queue>({
+    queue: entries.map(([entry, app]) => queueItem(entry, shownApp(state, readable(app)), withOffers, nowMs)),
+  });
 };
 
 function queued(state: MarathonState): [QueueEntry, App][] {

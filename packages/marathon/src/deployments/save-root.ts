@@ -1,4 +1,5 @@
 import { isComposeService } from "@mesolite/base";
+import { published } from "../permissions/hidden-values.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type Root, type RootChange, subjectsOf } from "../runspec/root.ts";
 import { markServiceChanged } from "../state/service-state.ts";
@@ -40,7 +41,7 @@ function publishHealthChecks(turn: Turn, appId: string, before: App | null, afte
   const [old, checks] = [before?.healthChecks ?? [], after?.healthChecks ?? []];
   if (old === checks || old.length + checks.length === 0 || JSON.stringify(old) === JSON.stringify(checks)) return;
   if (old.length > 0) turn.publish("remove_health_check_event", { appId });
-  for (const healthCheck of checks) {
+  for (const healthCheck of after ? published(after).healthChecks : []) {
     turn.publish("add_health_check_event", { appId, version: after?.version, healthCheck });
   }
 }

@@ -14,6 +14,7 @@ import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../permissions/conceal.ts";
 import { forbiddenChange } from "../permissions/forbidden-change.ts";
 import { forbiddenNames } from "../permissions/forbidden-names.ts";
+import { restoreHiddenValues } from "../permissions/hidden-values.ts";
 import { accessOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -156,6 +157,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const pending = [...state.deployments.values()].flatMap(({ plan }) => pendingCopies(state, plan));
   const edited = yield* edit(draft);
   if (!edited.ok) return edited;
+  const unknown = yield* restoreHiddenValues(draft);
   const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
   const keptVariables = isBackward ? yield* keepDeployedVariables(state, draft) : [];
   yield* followCopies(state, draft, options.isRestore === true);
@@ -185,6 +187,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield changed;
   const access = options.by === "marathon" ? undefined : accessOf(state, options.by);
   const violations = groupByPath([
+    ...unknown,
     ...ports,
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);

@@ -2,6 +2,7 @@ import { killWithoutDrain } from "../instances/kill-service.ts";
 import { recordTaskFailure } from "../instances/task-failure.ts";
 import { putInstance } from "../instances/update-instance.ts";
 import type { Instance } from "../model/instance.ts";
+import { published } from "../permissions/hidden-values.ts";
 import type { App, HealthCheck } from "../runspec/app/app.ts";
 import type { HealthResult } from "../state/health-state.ts";
 import type { Turn } from "../turn.ts";
@@ -25,7 +26,8 @@ export function applyHealth(
   if (!next.alive) {
     turn.state.counters["health-checks.failed"]++;
     const { appId, id: instanceId } = instance;
-    turn.publish("failed_health_check_event", { appId, taskId: instance.task?.id, instanceId, healthCheck: check });
+    const healthCheck = published(app).healthChecks[next.index]!;
+    turn.publish("failed_health_check_event", { appId, taskId: instance.task?.id, instanceId, healthCheck });
   }
   const healthy = combinedHealth(app, results);
   if (healthy !== instance.healthy) putInstance(turn, { ...instance, healthy });

@@ -59,7 +59,8 @@ function verdictOf(check: HealthCheck, result: ProbeResult): Verdict {
     case "http":
       if (result.status >= 200 && result.status <= 399) return { kind: "alive" };
       if (result.status < 200 && check.ignoreHttp1xx) return { kind: "ignored" };
-      return { kind: "failed", cause: `HTTP status ${result.status} for ${check.path ?? "/"}` };
+      // Viewers read the cause, and a query may contain a token.
+      return { kind: "failed", cause: `HTTP status ${result.status} for ${check.path?.split("?")[0] ?? "/"}` };
   }
 }
 

@@ -3,6 +3,7 @@ import type { Difference, Objection, ServiceInput } from "@mesolite/api";
 import { isComposeService } from "@mesolite/base";
 import { differencesOf } from "../dry-run/differences.ts";
 import type { App } from "../runspec/app/app.ts";
+import { textsOf } from "../runspec/app/map-texts.ts";
 import { parentId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReviewedChange, Rule } from "./reviewed-change.ts";
@@ -53,9 +54,18 @@ export const unsetVariables: Rule = function* ({ state, update, projects }) {
 export function maskedFieldsOf(state: MarathonState, app: App, inputs: readonly ServiceInput[]): readonly string[] {
   // The source of a value that was deployed without a record is unknown.
   const unknown = Object.keys(state.root.apps.get(app.id)?.env ?? {}).flatMap((key) => (key in app.env ? [] : `/env/${key}`));
-  return [
-    ...new Set([...inputs.flatMap(({ fields }) => fields), ...(state.origins.get(app.id)?.source?.maskedFields ?? unknown)]),
-  ];
+  const earlier = state.origins.get(app.id)?.source?.maskedFields ?? [...unknown, ...fieldsOfRemoved(state, app)];
+  return [...new Set([...inputs.flatMap(({ fields }) => fields), ...earlier])];
+}
+
+/** The record of a service ends with its removal, but a rollback can still return to its definitions from before that. */
+function fieldsOfRemoved({ root, releases }: MarathonState, app: App): readonly string[] {
+  if (root.apps.has(app.id)) return [];
+  const texts = textsOf(app);
+  return releases
+    .of(parentId(app.id))
+    .flatMap(({ content }) => content.apps.filter(({ id }) => id === app.id))
+    .flatMap((earlier) => [...textsOf(earlier)].flatMap(([path, text]) => (texts.get(path) === text ? [] : path)));
 }
 
 export function masked(

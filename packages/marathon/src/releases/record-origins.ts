@@ -6,12 +6,11 @@ import { parentId } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { ServiceOrigin } from "../state/service-origins.ts";
+import { maxMaskedFields, type ServiceOrigin } from "../state/service-origins.ts";
 import type { Turn } from "../turn.ts";
 
 /** Every CI job may have a new directory. */
 const maxIds = 40;
-const maxMaskedFields = 5000;
 
 /** Prepares to record the files of a release's services, and to forget the removed services whose volumes are gone. */
 export function* prepareOrigins(

@@ -5,6 +5,8 @@ import { type DataMount, dataOf } from "../runspec/app/data-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { storeKeys } from "../store-keys.ts";
 
+export const maxMaskedFields = 5000;
+
 /** The files that last deployed a service. */
 export interface ServiceSource extends Pick<ProjectOrigin, "namedBy"> {
   readonly file: string;

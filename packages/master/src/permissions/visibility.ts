@@ -1,4 +1,4 @@
-import { type TaskScope, taskScope, userOf, type Viewer } from "@mesolite/http-api";
+import { isComposeTask, seesValues, withHiddenValues, type TaskScope, taskScope, userOf, type Viewer } from "@mesolite/http-api";
 import type { FrameworkInfo } from "@mesolite/wire";
 import type { ExecutorRecord } from "../state/executor.ts";
 import type { MasterState } from "../state/master-state.ts";
@@ -45,6 +45,17 @@ export function visibleTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framew
     return may;
   };
   return [...tasks].filter(isVisible);
+}
+
+/** Like `visibleTasks`, for a response that has the tasks' definitions. */
+export function readableTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework: Framework): TaskRecord[] {
+  const visible = visibleTasks(viewer, tasks, framework);
+  if (viewer.seesAll) return visible;
+  return visible.map((task) =>
+    isComposeTask(task.definition) && !seesValues(viewer, userOfTask(task, framework), scopeOf(task, framework))
+      ? { ...task, definition: withHiddenValues(task.definition) }
+      : task,
+  );
 }
 
 export function seesExecutor(viewer: Viewer, executor: ExecutorRecord, framework: Framework): boolean {

@@ -1,6 +1,6 @@
 import type { Viewer } from "@mesolite/http-api";
 import type { InverseOffer } from "@mesolite/wire";
-import { visibleTasks, seesExecutor, seesFramework } from "../permissions/visibility.ts";
+import { readableTasks, seesExecutor, seesFramework } from "../permissions/visibility.ts";
 import type {
   AgentRecord,
   ExecutorRecord,
@@ -83,9 +83,9 @@ function snapshotFramework(
   return {
     framework,
     unregisteredAtMs,
-    active: visibleTasks(viewer, tasks?.active.values() ?? [], framework.info),
-    unreachable: visibleTasks(viewer, tasks?.unreachable.values() ?? [], framework.info),
-    completed: visibleTasks(viewer, tasks?.completed ?? [], framework.info),
+    active: readableTasks(viewer, tasks?.active.values() ?? [], framework.info),
+    unreachable: readableTasks(viewer, tasks?.unreachable.values() ?? [], framework.info),
+    completed: readableTasks(viewer, tasks?.completed ?? [], framework.info),
     offers,
     inverseOffers: inverseOffers.get(framework.id) ?? [],
     executors: (executors.get(framework.id) ?? []).filter((executor) => seesExecutor(viewer, executor, framework.info)),

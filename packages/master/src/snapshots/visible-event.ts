@@ -1,4 +1,4 @@
-import type { TaskScope, Viewer } from "@mesolite/http-api";
+import { isComposeTask, seesValues, type TaskScope, type Viewer, withHiddenValues } from "@mesolite/http-api";
 import type { master } from "@mesolite/wire";
 import { seesFramework } from "../permissions/visibility.ts";
 import { visibleAgent } from "./agent-message.ts";
@@ -26,5 +26,8 @@ export function visibleEvent(viewer: Viewer, { event, users }: Published): maste
   const framework = (framework_added ?? framework_updated)?.framework.framework_info ?? framework_removed?.framework_info;
   if (framework) return seesFramework(viewer, framework) ? event : undefined;
   if (!users) return event;
-  return viewer.may("view_frameworks", users.framework) && viewer.may("view_tasks", users.task, users.scope) ? event : undefined;
+  if (!viewer.may("view_frameworks", users.framework) || !viewer.may("view_tasks", users.task, users.scope)) return undefined;
+  const task = event.task_added?.task;
+  const isHidden = task && isComposeTask(task) && !seesValues(viewer, users.task, users.scope);
+  return isHidden ? { ...event, task_added: { task: withHiddenValues(task) } } : event;
 }
