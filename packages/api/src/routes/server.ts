@@ -46,8 +46,8 @@ const agentFiles = {
 const agentFileErrors: Errors = { 404: ["agentNotFound", "notFound"] };
 const redirect: Operation["responses"] = { 302: { description: "A redirect.", headers: ["Location"] } };
 
-/** Agents, which may only read the store, upload the outputs of their tasks. */
-const streamed = { maxBodyBytes: Infinity, permissions: ["update_apps", "update_marathon", "view_marathon"] } as const;
+/** The handler checks the permission for the path before it reads the file. */
+const streamed = { maxBodyBytes: Infinity, permissions: [] } as const;
 
 export const serverHandledOperations = {
   streamEvents: {

@@ -153,7 +153,8 @@ test("every route rejects a body above its limit", async () => {
 
 test("every route denies a caller without its permission before it looks at the size or the content", async () => {
   const invalid = Buffer.alloc(3 * 2 ** 20, "{");
-  for (const [id, operation] of Object.entries(operations).filter(([, { body }]) => body))
+  // This Marathon has no artifact store. artifacts.test.ts covers its uploads.
+  for (const [id, operation] of Object.entries(operations).filter(([id, { body }]) => body && !id.endsWith("Artifact")))
     for (const login of ["eve:e", ...(["planPorts", "explainConnection"].includes(id) ? [] : ["vic:v"])])
       expect(await sendBody(login, operation, invalid), id).toBe("403 forbidden");
 });
