@@ -27,8 +27,10 @@ export function EarlierValues({ project, mayChange = true }: { project?: string;
   const [choice, choose] = useState<Choice>();
   if (data.length === 0) return <Problem error={error} />;
   return (
-    <>
-      <h2>{messages.earlierValues}</h2>
+    <section className="cluster-section">
+      <div className="bar">
+        <h2>{messages.earlierValues}</h2>
+      </div>
       <DataTable
         label={messages.earlierValues}
         rows={data}
@@ -37,7 +39,7 @@ export function EarlierValues({ project, mayChange = true }: { project?: string;
         empty=""
       />
       <Suspense>{choice && <Confirm {...choice} project={project} close={() => choose(undefined)} />}</Suspense>
-    </>
+    </section>
   );
 }
 
