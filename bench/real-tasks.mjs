@@ -49,7 +49,7 @@ function cpuMsOf(pid) {
 
 /** Runs `count` tasks through a master that is already running. */
 export async function runTasks(master, count, executor) {
-  const { promise: done, resolve, reject } = withResolvers();
+  const { promise: done, resolve, reject } = Promise.withResolvers();
   let startMs;
   let firstRunningMs;
   let launched = 0;
@@ -91,11 +91,4 @@ export async function runTasks(master, count, executor) {
   } finally {
     await scheduler.teardown();
   }
-}
-
-/** Promise.withResolvers, which Node 20 lacks. */
-function withResolvers() {
-  const result = {};
-  result.promise = new Promise((resolve, reject) => Object.assign(result, { resolve, reject }));
-  return result;
 }

@@ -62,7 +62,7 @@ await bundleTypes();
 
 /**
  * Importing a built-in module evaluates all of its lazy exports, and requiring it does not. `node:tls` would load the root
- * certificates, and since Node.js 22, `node:http` would load a WebSocket client, which takes 4 MB in every process and thread.
+ * certificates, and `node:http` would load a WebSocket client, which takes 4 MB in every process and thread.
  */
 function requireBuiltins(code) {
   const changed = code.replaceAll(

@@ -8,7 +8,7 @@ ensureInstalled();
 const node = process.execPath;
 const checks = [
   ["generated codecs are up to date", node, ["packages/wire/generator/generate.mjs", "--check"]],
-  ["generated reference is up to date", node, ["scripts/reference.mjs", "--check"]],
+  ["generated reference is up to date", node, ["--conditions=source", "scripts/reference.mjs", "--check"]],
   ["types", node, ["node_modules/typescript/bin/tsc", "-b", "tsconfig.json", "packages/ui"]],
   ["layers", node, ["scripts/layers.mjs"]],
   ["pure cores", node, ["scripts/purity.mjs"]],

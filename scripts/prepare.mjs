@@ -9,6 +9,8 @@ import { isBuilt, writeBuildStamp } from "./build-stamp.mjs";
 import { isInstalled } from "./is-installed.mjs";
 import { buildDriver } from "./jvm-driver.mjs";
 
+export { checkNode } from "../bin/main.mjs";
+
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 /** Whether this tree is the temporary clone that npm creates to install from a git URL. */
@@ -27,12 +29,6 @@ export function run(command, args, options = {}) {
 export function fail(message) {
   console.error(message);
   process.exit(1);
-}
-
-export function checkNode() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
-  fail(`Mesolite needs Node 20.19 or newer, this is ${process.versions.node} (${process.execPath}).`);
 }
 
 /** Runs `npm ci --ignore-scripts` unless the installed packages match the lock file. */

@@ -1,10 +1,7 @@
 // npm run soak: performs random everyday actions on a Compose project, and checks that none loses or hides data. Needs root and the
 // packages of scripts/setup-debian.sh. See docs/internals/soak-testing.md.
-import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { checkNode, ensureBuilt, ensureInstalled, fail, root } from "./prepare.mjs";
+import { checkNode, ensureBuilt, ensureInstalled, fail } from "./prepare.mjs";
 
 const usage = "usage: npm run soak -- [--minutes 10] [--seed 1] [--release COMMIT] [--keep-going] [--replay STEPS] [--verbose]";
 
@@ -13,24 +10,10 @@ const options = readOptions();
 if (process.getuid() !== 0) fail("soak: needs root, because the machines of the cluster are namespaces");
 ensureInstalled();
 ensureBuilt();
-const { runSoak } = await loadSoak();
+const { runSoak } = await import("../tests/soak/run-soak.ts");
 const { passed, failed } = await runSoak(options);
 console.log(`${passed} passed, ${failed} failed, 0 skipped`);
 process.exit(failed === 0 ? 0 : 1);
-
-/** Node 20 cannot load TypeScript. The bundle is two levels below the root, as tests/support/program.ts expects. */
-async function loadSoak() {
-  const { build } = await import("rolldown");
-  const directory = mkdtempSync(join(root, "node_modules/.soak-"));
-  const file = join(directory, "soak.mjs");
-  try {
-    const resolve = { conditionNames: ["source", "node", "import", "default"] };
-    await build({ input: "tests/soak/run-soak.ts", cwd: root, platform: "node", resolve, output: { file } });
-    return await import(pathToFileURL(file).href);
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
-}
 
 function readOptions() {
   try {

@@ -1,6 +1,6 @@
 /** The page of all commands: `mesolite` from its command definitions, and the legacy commands from their flag tables or `--help`. */
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { aliases, commands, programWith } from "../../packages/cli/src/commands.ts";
@@ -102,13 +102,12 @@ function optionTable(options: readonly Option[]): string {
 }
 
 function legacyCommands(): string {
-  // scripts/reference.mjs bundles the programs of bin/ into the directory of this module.
-  const bundled = readdirSync(import.meta.dirname);
+  const sourceOf = (name: string): string => join(process.cwd(), `packages/cli/src/${name}.ts`);
   const tools = readdirSync(join(process.cwd(), "bin"))
-    .filter((name) => name.startsWith("mesos-") && bundled.includes(`${name}.mjs`) && !describedPrograms.includes(name))
+    .filter((name) => name.startsWith("mesos-") && existsSync(sourceOf(name)) && !describedPrograms.includes(name))
     .sort();
   const helpOf = (name: string): string =>
-    execFileSync(process.execPath, [join(import.meta.dirname, `${name}.mjs`), "--help"], { encoding: "utf8", env: {} });
+    execFileSync(process.execPath, ["--conditions=source", sourceOf(name), "--help"], { encoding: "utf8", env: {} });
   return blocks(
     "## Legacy commands",
     table(

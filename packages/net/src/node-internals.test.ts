@@ -1,16 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { expect, test } from "vitest";
-import { certificateOfContext, freeSecureContext, isChunked } from "./node-internals.ts";
+import { freeSecureContext, isChunked } from "./node-internals.ts";
 import { makeCa } from "./tls/make-certificates.ts";
 
-test("this Node.js can read and free a secure context", () => {
+test("this Node.js can free a secure context", () => {
   const { certificate: cert, key } = makeCa({ name: "test", from: new Date(0), until: new Date(1e12), keyType: "ec" });
   const context = createSecureContext({ cert, key });
-  expect(certificateOfContext(context)).toEqual(new X509Certificate(cert).raw);
+  expect(context.context.getCertificate()).toBeTruthy();
   freeSecureContext(context);
-  expect(certificateOfContext(context)).toBeFalsy();
+  expect(context.context.getCertificate()).toBeFalsy();
 });
 
 test("this V8 knows the flags", () => {
@@ -27,9 +26,6 @@ test("this V8 knows the flags", () => {
 });
 
 test("missing members select the fallbacks", () => {
-  for (const context of [undefined, {}]) {
-    expect(certificateOfContext({ context })).toBeUndefined();
-    expect(() => freeSecureContext({ context })).not.toThrow();
-  }
+  for (const context of [undefined, {}]) expect(() => freeSecureContext({ context })).not.toThrow();
   expect(isChunked({})).toBe(false);
 });

@@ -113,11 +113,6 @@ export function freeSecureContext({ context }: SecureContext): void {
   (context as { close?: () => void } | undefined)?.close?.();
 }
 
-/** Returns the context's own certificate in DER format. Fallback: undefined. */
-export function certificateOfContext({ context }: SecureContext): Buffer | undefined {
-  return (context as { getCertificate?: () => Buffer | undefined } | undefined)?.getCertificate?.();
-}
-
 type TuningFlag =
   | "--no-parallel-scavenge"
   | `--${"" | "no-"}optimize-for-size`

@@ -13,7 +13,7 @@ const outDirectory = join(here, "../src/gen");
 function generated() {
   const { files } = loadSchema(protoDirectory);
   const out = new Map(files.map((file) => [`${file.module}.ts`, emitModule(file)]));
-  const namespaces = byNamespace(files); // Map.groupBy is not available in Node 20.
+  const namespaces = Map.groupBy(files, ({ namespace }) => namespace);
   const names = [...namespaces.keys()].sort(byText);
   for (const name of names) out.set(barrelName(name), emitBarrel(name, namespaces.get(name)));
   const lines = names.map((name) => `export * ${name === "" ? "" : `as ${name} `}from "./${barrelName(name)}";`);
@@ -30,12 +30,6 @@ const byText = (a, b) => (a < b ? -1 : 1);
 
 const barrelName = (namespace) =>
   `all-${namespace === "" ? "v1" : namespace.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}.ts`;
-
-function byNamespace(files) {
-  const groups = new Map();
-  for (const file of files) groups.set(file.namespace, [...(groups.get(file.namespace) ?? []), file]);
-  return groups;
-}
 
 function textOf(path) {
   try {

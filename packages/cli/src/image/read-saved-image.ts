@@ -93,11 +93,7 @@ async function layerOf(fd: number, diffId: string, extent: Extent): Promise<Save
   const magic = (await readAt(fd, Buffer.alloc(4), 0, Math.min(4, extent.size), extent.start)).buffer.toString("hex");
   // A higher level is slower than most networks, and saves only a few percent.
   const steps: (() => Transform)[] = magic.startsWith("1f8b08") ? [] : [() => zlib.createGzip({ level: 3, chunkSize: 2 ** 18 })];
-  if (magic === "28b52ffd") {
-    const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
-    if (!createZstdDecompress) throw new Error("a layer is compressed with zstd, which needs Node.js 22.15 or later");
-    steps.unshift(createZstdDecompress);
-  }
+  if (magic === "28b52ffd") steps.unshift(zlib.createZstdDecompress);
   const open: SavedLayer["open"] = (onRead) =>
     steps.reduce<Readable>(
       (stream, step) => pipeline(stream, step(), () => {}),

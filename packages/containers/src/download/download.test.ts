@@ -55,10 +55,8 @@ test.each([
   expect(await get(text)).toBe("hello");
 });
 
-test("accepts chunks without a carriage return, except with the parser of Node.js 20.19.0, which cannot read them", async () => {
-  const failure = "failed: the connection was closed before the download was complete";
-  const result = await get("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n0\n\n");
-  expect(result).toBe(process.versions.llhttp.startsWith("8.") ? failure : "hello");
+test("accepts chunks without a carriage return", async () => {
+  expect(await get("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n0\n\n")).toBe("hello");
 });
 
 const endless = (text: string) => (socket: Socket) => {

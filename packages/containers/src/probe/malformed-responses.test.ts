@@ -32,11 +32,9 @@ test.each([
   expect(await get(() => sends(text))).toEqual({ kind: "http", statusCode: 200 });
 });
 
-test("accepts chunks that end with a bare LF, except with the parser of Node.js 20.19.0, which cannot read them", async () => {
-  const message = "GET /health: status 200, but then the connection was closed before the response was complete";
+test("accepts chunks that end with a bare LF", async () => {
   const result = await get(() => sends("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2\nhi\n0\n\n"));
-  const isOldParser = process.versions.llhttp.startsWith("8.");
-  expect(result).toEqual(isOldParser ? { kind: "failed", message } : { kind: "http", statusCode: 200 });
+  expect(result).toEqual({ kind: "http", statusCode: 200 });
 });
 
 test("an endless or truncated body fails the check and reports the status", async () => {

@@ -1,11 +1,15 @@
 /** A program's TLS identity: a certificate and key in two PEM files, or together in one PEM or PKCS12 file. */
-import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import { createPrivateKey, type KeyObject, parsePKCS12, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { createSecureContext, type SecureContextOptions } from "node:tls";
+import type { SecureContextOptions } from "node:tls";
 import { errorMessage } from "@mesolite/base/error-message";
-import { certificateOfContext } from "../node-internals.ts";
 import { TlsProblem } from "./tls-problem.ts";
 import type { NamedFile } from "./tls-settings.ts";
+
+declare module "node:crypto" {
+  // The declarations of Node.js lack it.
+  function parsePKCS12(bundle: Buffer, options: { passphrase: string }): { certificate: X509Certificate | null };
+}
 
 export interface IdentityFiles {
   readonly certificate: NamedFile;
@@ -18,8 +22,7 @@ export interface IdentityFiles {
 
 export interface Identity {
   readonly options: Pick<SecureContextOptions, "cert" | "key" | "pfx" | "passphrase">;
-  /** Undefined if the certificate cannot be extracted from the file. */
-  readonly certificate: X509Certificate | undefined;
+  readonly certificate: X509Certificate;
 }
 
 /** @throws TlsProblem that names the file and the option that set it */
@@ -94,11 +97,12 @@ function readKeystore(file: NamedFile, pfx: Buffer, passphrase = ""): Identity {
       `Java keystores (JKS) are not supported; convert the file to PKCS12 with \`keytool -importkeystore -srckeystore ${file.path} -destkeystore NEW.p12 -deststoretype pkcs12\``,
     );
   try {
-    const own = certificateOfContext(createSecureContext({ pfx, passphrase }));
-    return { options: { pfx, passphrase }, certificate: own && new X509Certificate(own) };
+    const { certificate } = parsePKCS12(pfx, { passphrase });
+    if (certificate) return { options: { pfx, passphrase }, certificate };
   } catch (error) {
     throw fileError(file, keystoreProblem(errorMessage(error), file.path));
   }
+  throw fileError(file, "the file contains no certificate with its private key");
 }
 
 function keystoreProblem(message: string, path: string): string {

@@ -2,12 +2,12 @@
 import { constants, X509Certificate } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createSecureContext, rootCertificates, type SecureContext, type SecureContextOptions } from "node:tls";
+import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { type FileLog, FromFiles } from "./from-files.ts";
 import { type Identity, type IdentityFiles, isPem, readIdentity, readNamed, validityProblem, fileError } from "./identity.ts";
 import { TlsProblem } from "./tls-problem.ts";
 import type { NamedFile, TlsSettings, TlsVersion } from "./tls-settings.ts";
-import { certificatesOf } from "./trusted-certificates.ts";
+import { machineCertificates } from "./trusted-certificates.ts";
 
 export interface TlsMaterial {
   readonly options: SecureContextOptions;
@@ -24,7 +24,7 @@ export function openMaterial(settings: TlsSettings, files: IdentityFiles | undef
   let isFirst = true;
   const make = (): TlsMaterial => {
     const identity = files && readIdentity(files);
-    const problem = identity?.certificate && validityProblem(identity.certificate, Date.now());
+    const problem = identity && validityProblem(identity.certificate, Date.now());
     if (files && problem !== undefined) {
       const invalid = fileError(files.certificate, problem);
       // A reload rejects a certificate that is expired or not yet valid. At startup, such a certificate is accepted with a warning,
@@ -115,7 +115,7 @@ function trusted({ isEnabled, caFile, caDir, caPem, extraCaPem }: TlsSettings): 
   }
   if (caDir !== undefined) named.push(...certificatesIn(caDir));
   if (isEnabled && named.length > 0) return [...named, ...extra];
-  return [...rootCertificates, ...certificatesOf(process.env), ...named, ...extra];
+  return [...machineCertificates(), ...named, ...extra];
 }
 
 function certificatesIn(directory: NamedFile): readonly string[] {

@@ -3,10 +3,10 @@ import {
   createHmac,
   createPublicKey,
   createSecretKey,
-  type JsonWebKey,
   type KeyObject,
   timingSafeEqual,
   verify,
+  type webcrypto,
 } from "node:crypto";
 import { decodeText, err, ok, parseJsonText, type Result } from "@mesolite/base";
 import type { KnownSigners, UncheckedToken } from "@mesolite/http-api";
@@ -114,7 +114,7 @@ function keyOfSet(value: unknown): Result<TokenKey> {
     return ok({ id, algorithm: "HS256", key: createSecretKey(secret) });
   }
   if (d !== undefined) return err("the file contains a private key, which only the token issuer should have");
-  const key = publicKey({ key: value as JsonWebKey, format: "jwk" });
+  const key = publicKey({ key: value as webcrypto.JsonWebKey, format: "jwk" });
   const known = key ? tokenKey(key) : err("cannot parse a key in the file");
   return known.ok ? ok({ ...known.value, id }) : known;
 }

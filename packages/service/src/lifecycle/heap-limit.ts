@@ -6,7 +6,7 @@ import { totalmem } from "node:os";
  * Only whole gibibytes count, so that small differences between boots do not change the systemd units.
  *
  * V8 reads the limit when it creates a process or thread: `v8.setFlagsFromString` cannot raise it later. The launchers in bin/
- * therefore apply the same rule in bin/heap-limit.sh.
+ * therefore pass `--max-old-space-size-percentage`.
  */
 export function heapLimitMiB(
   memoryBytes: number = Math.min(totalmem(), process.constrainedMemory() || Infinity),

@@ -34,7 +34,7 @@ export class Connection {
     this.#socket = tls ? connectSecurely(server, tls) : connect({ ...server, noDelay: true });
     let cause = `${this.#server} closed the connection`;
     this.#socket.on(tls ? "secureConnect" : "connect", () => this.#dropped || listener.opened());
-    this.#socket.on("data", (chunk) => this.#receive(chunk));
+    this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     this.#socket.on("error", (error) => (cause = `${this.#server}: ${faultOf(error)}`));
     this.#socket.on("close", () => this.#dropped || listener.closed(cause));
   }

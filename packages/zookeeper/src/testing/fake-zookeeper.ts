@@ -124,7 +124,7 @@ export class FakeZooKeeper {
       this.#handle(peer, frame);
       if (backlog.length > 0) setTimeout(work, this.frameDelayMs);
     };
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       for (const frame of splitter.push(chunk)) {
         if (frame.kind === "tooLarge") socket.destroy();
         else if (this.frameDelayMs === 0 && backlog.length === 0) this.#handle(peer, frame.bytes);

@@ -121,6 +121,7 @@ export async function acceptTunnel(
   const tls = await import("node:tls");
   const psk = Buffer.from(derive(secret, "session", path, socket), "hex");
   const server = tls.createServer({ ...pskOptions, handshakeTimeout: handshakeTimeoutMs, pskCallback: () => psk });
+  // @ts-expect-error The declarations of Node.js lack this documented form.
   const bodies = Duplex.from({ readable: raw, writable: socket }).on("error", () => socket.destroy());
   server.on("tlsClientError", () => socket.destroy()).emit("connection", bodies);
   const [session] = (await once(server, "secureConnection", { signal })) as [TLSSocket];
