@@ -50,7 +50,7 @@ const plugins: Vite.Plugin[] = [
   { name: "sources-in-global-setup", configEnvironment: (name) => (name === "__vitest__" ? ssr : undefined) },
   {
     name: "key-of-manifests",
-    configureVitest: ({ experimental_defineCacheKeyGenerator }) => experimental_defineCacheKeyGenerator(keyOfManifests),
+    configureVitest: ({ defineCacheKeyGenerator }) => defineCacheKeyGenerator(keyOfManifests),
   },
 ];
 
@@ -119,7 +119,7 @@ export default defineConfig({
   resolve,
   ssr,
   test: {
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     projects: [
       {
         resolve,

@@ -2,7 +2,6 @@
  * The undocumented interfaces of Node.js and V8 that Mesolite uses. `scripts/node-internals.mjs` keeps them out of other files.
  * Each one either has a fallback, or is tested at startup by `node-problem.ts`.
  */
-import { AsyncResource } from "node:async_hooks";
 import { Socket as UdpSocket } from "node:dgram";
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import { type Server as NetServer, Socket } from "node:net";
@@ -132,21 +131,6 @@ export function collectYoungGarbage(): void {
     collect = (runInNewContext("globalThis.gc") as typeof collect) ?? ((): void => {});
   }
   collect({ type: "minor" });
-}
-
-/**
- * Makes `AsyncResource.bind` omit its deprecated property, for the whole thread. The HTTP/2 client calls it for each request, and with
- * the garbage collection that follows, the property takes a quarter of a proxied call's CPU time. Fallback: Node.js no longer has it.
- */
-export function simplifyAsyncBind(): void {
-  if (!("asyncResource" in AsyncResource.bind(() => {}))) return;
-  function bind(this: AsyncResource, callback: (...args: unknown[]) => unknown, thisArg?: unknown): unknown {
-    const run = this.runInAsyncScope.bind(this);
-    return function (this: unknown, ...args: unknown[]): unknown {
-      return run(callback, thisArg === undefined ? this : thisArg, ...args);
-    };
-  }
-  Object.assign(AsyncResource.prototype, { bind });
 }
 
 // Passing sockets between unrelated processes. Fallback: if `tryHandover` fails at startup, a daemon closes its ports when it restarts.

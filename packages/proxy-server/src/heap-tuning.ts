@@ -5,14 +5,13 @@
 import { PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics } from "node:v8";
 import { isMainThread } from "node:worker_threads";
-import { simplifyAsyncBind, tuneV8 } from "@mesolite/net/node-internals";
+import { tuneV8 } from "@mesolite/net/node-internals";
 
 const maxYoungBytes = 8 * 2 ** 20;
 
 /** The flags apply to the whole process, so this does nothing in a thread of `mesolite up`. */
 export function tuneHeap(): void {
   if (!isMainThread) return;
-  simplifyAsyncBind();
   tuneV8("--heap-growing-percent=30");
   tuneV8("--no-parallel-scavenge"); // So little survives that waking other threads costs more than it saves.
   // V8 reads `--max-semi-space-size` only at startup, but it reads the growth factor each time the young generation grows.

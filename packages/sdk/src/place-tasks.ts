@@ -52,8 +52,7 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
       executor = { ...executor, resources: own.value.taken };
       executors.set(executor.executor_id.value, executor);
     }
-    // In Node.js 20, a spread followed by new fields gives every task its own hidden class, which makes encoding many times slower.
-    placed.push(Object.assign({}, task, { agent_id, resources: found.value.taken, executor }));
+    placed.push({ ...task, agent_id, resources: found.value.taken, executor });
   }
   return ok({ tasks: placed, rest });
 }

@@ -29,8 +29,7 @@ export function environmentOf(
   prefix = "",
   enforceGroupRole?: boolean,
 ): Readonly<Record<string, string>> {
-  // In Node.js 20, adding properties to the result of a spread is several times slower.
-  const variables: Record<string, string> = Object.assign({}, appVariables(app), { MESOS_TASK_ID: place.taskId });
+  const variables: Record<string, string> = { ...appVariables(app), MESOS_TASK_ID: place.taskId };
   if (enforceGroupRole !== undefined) variables["MARATHON_APP_ENFORCE_GROUP_ROLE"] = enforceGroupRole ? "TRUE" : "FALSE";
   for (const [name, value] of Object.entries(portVariables(app, place))) variables[prefix + name] = value;
   variables[`${prefix}HOST`] = place.host;
