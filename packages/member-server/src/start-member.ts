@@ -45,7 +45,7 @@ import { MachineCertificate } from "./sync/machine-certificate.ts";
 import { MasterLink } from "./sync/master-link.ts";
 import { openMaster } from "./masters/open-master.ts";
 import { Synchronizer } from "./sync/synchronizer.ts";
-import { openUpgrades } from "./upgrade/open-upgrades.ts";
+import { checkReplacedVersion, openUpgrades } from "./upgrade/open-upgrades.ts";
 import { parseZooKeeperFlags } from "./zookeeper/zookeeper-flags.ts";
 import { openBackups } from "./backup/open-backups.ts";
 import { openLogins } from "./login/open-logins.ts";
@@ -238,6 +238,7 @@ async function lockMachine(layout: Layout, cleanup: Cleanup): Promise<Identity> 
   const config = await readMachineConfig(layout);
   if (!config) throw new StartError(`${program}: ${layout.dir} is not set up. Run \`mesolite init\` or \`mesolite join\` first`);
   await checkMayStart(config);
+  await checkReplacedVersion(layout, config.name);
   const lock = await lockDirectory(dirname(layout.machine), `${program}: another member daemon is running in ${layout.dir}`);
   cleanup.add(() => lock.release());
   await makeMachineDirectories(layout);

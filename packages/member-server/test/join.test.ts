@@ -1,6 +1,6 @@
-import { createPrivateKey, generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,11 +9,13 @@ import { ClusterClient } from "@mesolite/client";
 import { defaultPorts, formatJoinToken, type JoinToken, parseJoinToken } from "@mesolite/membership";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { orThrow } from "../src/cluster-error.ts";
+import { claimPidFile } from "../src/components/pid-file.ts";
 import { withCallback } from "../src/enrollment/callback.ts";
 import { createCluster } from "../../machine-setup/src/enrollment/create-cluster.ts";
 import { joinRequest } from "../src/enrollment/protocol.ts";
 import { publicPem } from "../src/machine/certificates.ts";
 import { clusterTransport } from "../src/machine/cluster-transport.ts";
+import { upgradePaths, writeJob } from "../src/upgrade/upgrade-job.ts";
 import { withFakeZooKeeper } from "./test-cluster.ts";
 
 const changed = (token: string, fields: Partial<JoinToken>): string =>
@@ -139,17 +141,28 @@ test("an agent machine gets no cluster key, and secrets are readable only by the
   await expect(createCluster({ ...cluster.machine("other").options, zk })).rejects.toMatchObject({ code: "conflict" });
 });
 
-test("an adopted cluster rejects a master that would ignore its secret key", async () => {
+test("a machine of 0.5.0 joins, and an older one or a much newer one does not", async () => {
   const { cluster, a } = await withFakeZooKeeper();
+  const machine = { name: "b", role: "agent", ip: cluster.machine("b").options.ip, ports: cluster.ports } as const;
+  const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+  const request = joinRequest(orThrow(parseJoinToken(await a.token("agent"))), machine, key, Date.now());
+  const join = (fields) => a.client().call("POST /machines", { body: { ...request, minProtocol: 1, ...fields } });
+  for (const fields of [{ protocol: 1 }, { protocol: 2 }, { protocol: 9, minProtocol: 8 }])
+    await expect(join(fields)).rejects.toMatchObject({ code: "versionTooOld" });
+  expect(a.state.machines).toHaveLength(1);
+  await withCallback(machine, (callback) => join({ protocol: 2, callback }));
+  expect(a.state.machines).toHaveLength(2);
+});
+
+test("the daemon does not start while the installer of a version before 0.5.0 waits for it", async () => {
+  const { a } = await withFakeZooKeeper();
   await a.stop();
-  writeFileSync(a.layout.clusterKeys, JSON.stringify({ ...JSON.parse(a.read("clusterKeys")), secretKey: "a2V5" }));
-  await a.start();
-  const machine = { name: "b", role: "master", ip: cluster.machine("b").options.ip, ports: defaultPorts } as const;
-  const token = orThrow(parseJoinToken(await eventually("a token", () => a.token("master"))));
-  const body = { ...joinRequest(token, machine, createPrivateKey(a.read("key")), Date.now()), protocol: 1 };
-  await expect(a.client().connection.request("POST", "/v2/cluster/machines", { body })).rejects.toMatchObject({
-    code: "versionTooOld",
-  });
+  const paths = upgradePaths(a.layout);
+  const job = { turnId: "1", state: "installing", memberPid: 1, kind: "npm", root: "/", isRollback: false, timeoutMs: 1 };
+  mkdirSync(paths.root, { recursive: true });
+  await writeJob(a.layout, { ...job, from: { version: "0.4.0+c00fe82", tree: "/" }, to: { version: "9.0.0", tree: "/" } });
+  claimPidFile(paths.installerPid);
+  await expect(a.start()).rejects.toThrow("a runs 0.4.0+c00fe82. Upgrade to 0.5.0 first");
 });
 
 test("a machine is not admitted if the master cannot connect to it", async () => {

@@ -8,19 +8,6 @@ import type { ClusterState, JoinTokenRecord, MachineRecord } from "./cluster-sta
 import { checkJoinToken } from "./join-token.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
-/** The version of the protocol between member daemons. Increment it when a daemon must behave differently towards older ones. */
-export const protocolVersion = 2;
-/** The first version whose masters accept an agent at a new address. */
-export const addressChangeProtocol = 2;
-/** The first version whose masters use the secret key of an adopted Marathon. */
-export const adoptionProtocol = 2;
-/** The first version whose masters sign their backups. */
-export const signedBackupProtocol = 2;
-/** The first version whose masters know the keys from before a rotation. */
-export const keyRotationProtocol = 2;
-/** The oldest protocol version that this release works with. */
-export const minProtocolVersion = 1;
-
 /** With these limits, the document fits into one ZooKeeper node of 1 MB. */
 export const machineLimits = { machines: 1_500, masters: 7, removedIds: 1_000, droppedMachines: 20 } as const;
 /** A machine that has not finished joining after this time is dropped, which frees its name and address. */

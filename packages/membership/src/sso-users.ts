@@ -52,6 +52,12 @@ function rolesOf(state: ClusterState): SsoRoles | undefined {
   return text ? parseSsoRoles(text) : [];
 }
 
+/** Whether the account would lose access without the rules for its e-mail address. */
+export function hasRuleForAddress(state: ClusterState, { ssoGroups: groups, ssoAddresses: addresses }: UserRecord): boolean {
+  const roles = rolesOf(state) ?? [];
+  return !isSameAccess(accessOf(roles, { groups, addresses }), accessOf(roles, { groups }));
+}
+
 /** An account has one role, so the strongest one wins. Some providers name their groups by e-mail addresses. */
 function accessOf(roles: SsoRoles, { groups = [], addresses = [] }: Partial<SsoIdentity>): Access | undefined {
   const matching = roles.filter(([people]) => groups.includes(people) || addresses.includes(people.toLowerCase()));

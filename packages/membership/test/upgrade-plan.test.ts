@@ -1,5 +1,12 @@
 import { expect, test } from "vitest";
-import { isOlderVersion, type MachineRecord, planUpgrade, type UpgradeGoal, upgradeVersion } from "../src/index.ts";
+import {
+  checkDowngrade,
+  isOlderVersion,
+  type MachineRecord,
+  planUpgrade,
+  type UpgradeGoal,
+  upgradeVersion,
+} from "../src/index.ts";
 import { deb, factsOf, readyRow, releasedState, type Row } from "./upgrade-fixtures.ts";
 
 type Rows = Readonly<Record<string, (machine: MachineRecord) => Row>>;
@@ -7,7 +14,8 @@ type Rows = Readonly<Record<string, (machine: MachineRecord) => Row>>;
 const off = (machine: MachineRecord): Row => ({ ...machine, health: "missing" });
 const upgraded = (machine: MachineRecord): Row => readyRow(machine, { previous: "0.9.0" }, { version: "0.10.0" });
 const failing = (machine: MachineRecord): Row => ({ ...upgraded(machine), health: "failing" });
-const newer = (machine: MachineRecord): Row => readyRow(machine, {}, { version: "1.0.0" });
+const runs = (version: string) => (machine: MachineRecord) => readyRow(machine, {}, { version });
+const newer = runs("1.0.0");
 const arm = (machine: MachineRecord): Row => readyRow(machine, { arch: "arm64" });
 const other = { ...deb, sha256: "b".repeat(64) };
 const rollback = { isRollback: true, packages: [] };
@@ -26,7 +34,8 @@ test.each<[string, Rows, Partial<UpgradeGoal>, RegExp]>([
   ["a downgrade", { m4: newer }, {}, /--allow-downgrade/],
   ["a downgrade with consent", { m4: newer }, { allowsDowngrade: true }, /^m2 m1 m0 m3 m4$/],
   ["a machine has a problem", { m4: (one) => readyRow(one, { problem: "full" }) }, {}, /m4: full/],
-  ["an earlier release", { m1: (one) => readyRow(one, {}, { installation: undefined }) }, { skip: ["m1"] }, /m1.*mesolite join/],
+  ["a skipped machine is too old", { m4: runs("0.4.0") }, { skip: ["m4"] }, /^m4 runs 0.4.0. Upgrade to 0.5.0 first/],
+  ["the oldest supported version", { m4: runs("0.5.0") }, {}, /^m2 m1 m0 m3 m4$/],
   ["a rollback starts with agents, and accepts failures", { m2: failing, m3: upgraded }, rollback, /^m3 m2$/],
   ["nothing was kept", { m3: (one) => readyRow(one, {}, { version: "0.10.0" }) }, rollback, /m3 has kept no previous/],
 ])("plan: %s", (_, rows, goal, expected) => {
@@ -38,11 +47,27 @@ test.each<[string, Rows, Partial<UpgradeGoal>, RegExp]>([
 test.each<[string, UpgradeGoal]>([
   ["different versions", { packages: [deb, { ...other, kind: "rpm", version: "1.0.0" }] }],
   ["Two different files", { packages: [deb, other] }],
-  ["by hand", { packages: [{ ...deb, version: "0.1.0" }] }],
+  ["Use 0.5.0 or later", { packages: [{ ...deb, version: "0.4.0" }] }],
   ["no upgrade to roll back", rollback],
   ["Give either", { packages: [] }],
 ])("a goal is rejected: %s", (text, goal) => {
   expect(upgradeVersion(releasedState(), goal)).toMatchObject({ error: { message: expect.stringContaining(text) } });
+});
+
+const ann = { name: "ann", ssoGroups: ["ops"], ssoAddresses: ["ann@example.com", "@example.com"] };
+const withRoles = (roles: string) => ({ users: [ann], settings: { values: { "login.roles": roles } } });
+
+test.each([
+  ["an unconfirmed rebuild", { rebuilds: [{}] }, "confirm-rebuild"],
+  ["a confirmed rebuild", { rebuilds: [{ isConfirmed: true }] }, undefined],
+  ["suspended rules", { suspendsSsoRules: true }, "user resume --all"],
+  ["a role from an address", withRoles("ops=viewer,@example.com=admin"), "by e-mail address"],
+  ["a role from a group", withRoles("ops=admin,@example.com=viewer"), undefined],
+])("a rollback to 0.5.0 with %s", (_, fields, refusal) => {
+  const rollBack = (to: string) =>
+    checkDowngrade({ ...releasedState(), ...fields }, rollback, { steps: [{ from: "0.7.0", to }] });
+  expect(rollBack("0.5.0+6dfa721").error?.message).toEqual(refusal && expect.stringContaining(refusal));
+  expect(rollBack("0.6.0").ok).toBe(true);
 });
 
 test("versions are ordered by their numbers, with prereleases first", () => {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { maxPackageBytes, maxUpgradePackages, type Upgrade, type UpgradePlan } from "@mesolite/api";
 import { errorMessage, spanText } from "@mesolite/base";
 import { type ClusterClient, type Transport } from "@mesolite/client";
-import { manualUpgradeSteps, upgradeText } from "@mesolite/membership";
+import { checkVersions, upgradeText } from "@mesolite/membership";
 import { openUrl } from "@mesolite/net";
 import type { Command } from "commander";
 import type { Addresses } from "../cluster/addresses.ts";
@@ -48,9 +48,11 @@ export async function upgradeCluster(files: readonly string[], options: UpgradeO
   const hashed = await Promise.all(files.map(hashFile));
   const client = clusterClientOf(command);
   await clusterRequest(client.whoami());
-  const { upgrade: last } = await required(client.call("GET /upgrade"), ({ code, message }) =>
-    code === "routeNotFound" ? `The cluster runs a release without this command. ${manualUpgradeSteps}` : cleanText(message),
-  );
+  if (files.length > 0) {
+    const supported = checkVersions((await clusterRequest(client.status())).machines);
+    if (!supported.ok) throw new CommandError(`${cleanText(supported.error.message)}\n${unchanged}`);
+  }
+  const { upgrade: last } = await clusterRequest(client.call("GET /upgrade"));
   if (cancel) return follow(client, await clusterRequest(client.call("DELETE /upgrade")), "cancelled");
   if (!isStarting) {
     if (!last) throw new CommandError('The cluster has had no upgrade. Start one with "mesolite cluster upgrade FILE"');

@@ -12,22 +12,18 @@ import {
 import { unknown } from "@mesolite/api/schema";
 import { assert } from "@mesolite/base";
 import {
-  adoptionProtocol,
   checkJoinToken,
+  checkJoinVersion,
   checkNetworkJoin,
   type ClusterState,
   joinMachine,
-  keyRotationProtocol,
   machinePrincipal,
   type MachineRecord,
   markMember,
-  minProtocolVersion,
-  protocolVersion,
   publicMachine,
   quorumDutyOf,
   registerLink,
   reportedStanding,
-  signedBackupProtocol,
   standingRefusals,
   validate,
 } from "@mesolite/membership";
@@ -37,7 +33,7 @@ import { checkCallback } from "../enrollment/callback.ts";
 import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/protocol.ts";
 import { certificateSha256, issueCertificate, keySha256, maxCaLinks, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
-import { knownKeys, pastAndCurrentCas } from "../machine/key-generations.ts";
+import { pastAndCurrentCas } from "../machine/key-generations.ts";
 import { peersDigest, viewOf } from "../machine/machine-view.ts";
 import { surveyUsage } from "../network/advance-network.ts";
 import { decodeValue } from "../settings/encrypted-values.ts";
@@ -106,12 +102,6 @@ async function join(request: HttpRequest, context: MasterContext): Promise<HttpR
   const token = { id: body.tokenId, secretSha256: sha256(body.tokenSecret) };
   // Checking the token first keeps requests without a valid token out of the queue of changes.
   orThrow(checkJoinToken(await store.read(), token, role, Date.now()));
-  const neededProtocol = knownKeys(keys).length > 1 ? keyRotationProtocol : keys.secretKey === undefined ? 0 : adoptionProtocol;
-  if (role === "master" && body.protocol < neededProtocol)
-    throw new ClusterError(
-      "versionTooOld",
-      "Mesolite on this machine is too old to read this cluster's secrets. Upgrade it, and join again",
-    );
   checkClock(body.nowMs, Date.now());
   checkIp(ip);
   const publicKey = parsePublicKey(body.publicKey);
@@ -135,10 +125,7 @@ async function join(request: HttpRequest, context: MasterContext): Promise<HttpR
   const usage = await surveyUsage(context, isRefused ? store.current.machines.slice(0, maxSurveyedMachines) : []);
   const state = await store.change((before) => {
     const fits = checkNetworkJoin(before, applicant, body.usedRanges, usage);
-    const makesOldBackups = role === "master" && body.protocol < signedBackupProtocol;
-    return fits.ok
-      ? joinMachine(makesOldBackups ? { ...before, signsAllBackups: undefined } : before, applicant, token, Date.now())
-      : fits;
+    return fits.ok ? joinMachine(before, applicant, token, Date.now()) : fits;
   });
   const machine = state.machines.find((one) => one.keySha256 === applicant.keySha256);
   assert(machine !== undefined, "the machine was admitted");
@@ -156,14 +143,7 @@ async function join(request: HttpRequest, context: MasterContext): Promise<HttpR
 async function readJoinRequest(request: HttpRequest): Promise<JoinRequest> {
   const body = await readJsonBody(request, unknown(), 16 * 1024);
   const versions = validate(protocolVersionsSchema, body);
-  if (versions.ok && versions.value.protocol < minProtocolVersion) {
-    const problem = `it has protocol version ${versions.value.protocol}, and the cluster requires ${minProtocolVersion}`;
-    throw new ClusterError("versionTooOld", `Mesolite on this machine is too old: ${problem}. Upgrade it, and join again`);
-  }
-  if (versions.ok && versions.value.minProtocol > protocolVersion) {
-    const problem = `they have protocol version ${protocolVersion}, and this machine requires ${versions.value.minProtocol}`;
-    throw new ClusterError("versionTooOld", `Mesolite on the masters is too old: ${problem}. Upgrade the masters first`);
-  }
+  if (versions.ok) orThrow(checkJoinVersion(versions.value));
   const checked = validate(joinRequestSchema, body);
   if (!checked.ok) throw new ClusterError("invalidField", `The request body is invalid: ${checked.error}`);
   return checked.value;

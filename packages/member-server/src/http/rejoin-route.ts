@@ -1,6 +1,6 @@
 import { verify } from "node:crypto";
 import { rejoinRequestSchema } from "@mesolite/api";
-import { addressChangeProtocol, findRejoiner, mastersOf, publicMachine, rejoinMachine } from "@mesolite/membership";
+import { findRejoiner, publicMachine, rejoinMachine } from "@mesolite/membership";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { checkClock, checkIp, signedRejoinBytes } from "../enrollment/protocol.ts";
@@ -27,7 +27,7 @@ export async function rejoinRoute(request: HttpRequest, context: MasterContext):
   if (ip !== request.raw.socket.remoteAddress)
     throw new ClusterError("forbidden", `The request comes from ${request.raw.socket.remoteAddress}, and not from ${ip}`);
   const before = orThrow(findRejoiner(await store.read(), rejoiner));
-  const [responds] = before.ip === ip ? [false] : await Promise.all([isRunning(before), checkMasterVersions(id, context)]);
+  const responds = before.ip !== ip && (await isRunning(before));
   const state = await store.change((latest) => rejoinMachine(latest, rejoiner, responds ? undefined : before.ip));
   const machine = orThrow(findRejoiner(state, rejoiner));
   log.info(`The ${machine.role} machine ${machine.name} has rejoined at ${ip}. Its previous address was ${before.ip}`);
@@ -37,14 +37,4 @@ export async function rejoinRoute(request: HttpRequest, context: MasterContext):
     view: { ...viewOf(state, keys), settings: plainSettingsOf(state, machine, keys) },
     ...(machine.role === "master" && { state }),
   });
-}
-
-/** A master before 0.4.0 shuts down an agent that has changed its address, which costs the agent its ID. */
-async function checkMasterVersions(movingId: string, { store, machines, config }: MasterContext): Promise<void> {
-  const others = mastersOf(store.current).filter(({ id }) => id !== movingId && id !== config.id);
-  const observations = await machines.survey(others);
-  const old = others.filter(({ id }) => (observations.get(id)?.report.protocol ?? Infinity) < addressChangeProtocol);
-  if (old.length === 0) return;
-  const names = old.map(({ name }) => name).join(", ");
-  throw new ClusterError("conflict", `Mesolite on ${names} is too old for a change of address. Upgrade the masters first`);
 }

@@ -1,10 +1,13 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { ClusterClient } from "@mesolite/client";
-import { machineUrl, memberMasters } from "@mesolite/membership";
+import { checkVersions, machineUrl, memberMasters } from "@mesolite/membership";
+import { StartError } from "@mesolite/runtime";
 import { releasedFile } from "@mesolite/service";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { type Identity, machineCredential } from "../machine/identity.ts";
+import type { Layout } from "../machine/layout.ts";
+import { runningPid } from "../components/pid-file.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import type { Replica } from "../store/replica.ts";
 import type { Feature, FeatureParts } from "../http/feature.ts";
@@ -13,7 +16,7 @@ import { findInstallation } from "./installation.ts";
 import { LocalUpgrade } from "./local-upgrade.ts";
 import { type PackageSource, PackageStore } from "./package-store.ts";
 import { UpgradeDriver } from "./upgrade-driver.ts";
-import { upgradePaths } from "./upgrade-job.ts";
+import { isPending, readJob, upgradePaths } from "./upgrade-job.ts";
 import { upgradeRoutes } from "./upgrade-routes.ts";
 
 const busyIntervalMs = 700;
@@ -21,6 +24,17 @@ const idleIntervalMs = 5_000;
 
 interface Upgrades extends Feature<keyof typeof upgradeRoutes> {
   readonly local: LocalUpgrade;
+}
+
+/**
+ * The version that is being replaced has planned the upgrade, and cannot know whether it is too old. If this daemon exits, its
+ * installer restores it and reports the message. Without an installer, the daemon must start, because it starts one that reverts.
+ * @throws StartError
+ */
+export async function checkReplacedVersion(layout: Layout, name: string): Promise<void> {
+  const job = runningPid(upgradePaths(layout).installerPid) === undefined ? undefined : await readJob(layout);
+  const checked = checkVersions([{ name, report: isPending(job) ? job?.from : undefined }]);
+  if (!checked.ok) throw new StartError(checked.error.message);
 }
 
 /** Starts the loops that take this machine's turns, and on a master those that advance an upgrade. */

@@ -4,14 +4,9 @@ import { ok, oneLine, type Result } from "@mesolite/base";
 import type { ClusterState } from "../cluster-state.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import { versionText } from "../warnings.ts";
-import { isOlderVersion, runsVersion } from "./versions.ts";
+import { checkPackageVersion, checkVersions, isOlderVersion, runsVersion } from "./versions.ts";
 
-/** A member daemon before 0.4.0 can neither take a turn nor report its result. */
-const firstVersion = "0.4.0";
 const maxListedProblems = 10;
-
-export const manualUpgradeSteps =
-  "Upgrade by hand, one machine at a time and masters first: install the new package, and run `sudo mesolite join` without a token";
 
 export type UpgradeFacts = Pick<ClusterStatus, "machines" | "quorum" | "masterLeader" | "marathonLeader">;
 type Row = UpgradeFacts["machines"][number];
@@ -29,8 +24,8 @@ export function upgradeVersion({ upgrade }: ClusterState, { packages, isRollback
   if (versions.size > 1) return refuse("invalidPackage", `The packages have different versions: ${[...versions].join(", ")}`);
   const duplicate = packages.find((one) => packageFor(packages, one)?.sha256 !== one.sha256);
   if (duplicate) return refuse("invalidPackage", `Two different files are ${packageText(duplicate)}. Give only one of them`);
-  if (isOlderVersion(first.version, firstVersion))
-    return refuse("versionTooOld", `The package has version ${first.version}. Install versions before ${firstVersion} by hand`);
+  const supported = checkPackageVersion(first.version);
+  if (!supported.ok) return supported;
   return ok(packages.every(({ gitSha }) => gitSha === first.gitSha) ? versionText(first) : first.version);
 }
 
@@ -47,14 +42,8 @@ export function planUpgrade(facts: UpgradeFacts, goal: UpgradeGoal, version: str
   const unknown = skip.find((name) => !facts.machines.some((machine) => machine.name === name));
   if (unknown !== undefined) return refuse("machineNotFound", `The cluster has no machine named ${oneLine(unknown, 100)}`);
   const included = facts.machines.filter(({ name }) => !skip.includes(name));
-  // A master before 0.4.0 would not pass the turns on to the agent machines, so it cannot be skipped.
-  const outdated = facts.machines.filter(
-    ({ name, role, report }) => report && !report.installation && (role === "master" || !skip.includes(name)),
-  );
-  if (outdated.length > 0) {
-    const names = oneLine(outdated.map(({ name }) => name).join(", "), 500);
-    return refuse("versionTooOld", `This command needs ${firstVersion} or later on ${names}. ${manualUpgradeSteps}`);
-  }
+  const supported = checkVersions(facts.machines);
+  if (!supported.ok) return supported;
   const changing = inOrder(included, facts, isRollback).flatMap((machine) => {
     const { report } = machine;
     if (!report?.installation || runsVersion(report, version) !== isRollback) return [];
@@ -86,24 +75,6 @@ export function planUpgrade(facts: UpgradeFacts, goal: UpgradeGoal, version: str
     to: isRollback ? previous : version,
   }));
   return ok({ version, steps, notes: [...notes] });
-}
-
-/** The releases up to this one do not know suspensions, and would admit those accounts. */
-const lastWithoutSuspensions = "0.5.0";
-
-export function checkDowngrade(
-  { users }: ClusterState,
-  { isRollback }: UpgradeGoal,
-  plan: UpgradePlan,
-): Result<UpgradePlan, Refusal> {
-  const step = plan.steps.find(
-    ({ from, to }) => (isRollback || isOlderVersion(to, from)) && !isOlderVersion(lastWithoutSuspensions, to),
-  );
-  if (!step || !users.some(({ suspension }) => suspension)) return ok(plan);
-  return refuse(
-    "conflict",
-    `${step.to} would admit the suspended users and tokens. Remove or resume them first; see \`mesolite user list\` and \`mesolite token list\``,
-  );
 }
 
 /** No agent is ever newer than a master. The leaders are the last masters, which saves elections. */
