@@ -30,8 +30,8 @@ export interface Task {
   readonly unconfirmedSinceMs?: number;
 }
 
-/** The release that creates the upgraded cluster. */
-export const release = "4ebc1bbc";
+/** The release that creates the upgraded cluster: 0.5.0, the oldest from which a rolling upgrade starts. */
+export const release = "6dfa721d8";
 /** Far below the ten minutes after which a master with the default flags removes an agent. */
 export const waitMs = 150_000;
 
@@ -52,7 +52,7 @@ let failedStep: string | undefined;
 /**
  * Boots the servers, the laptop and the neighbour for a test file.
  * @param needs the prerequisites of its scenarios, beyond those of `provision`
- * @param releases the released commits that the machines can install. Those need a direct route, so the file calls `moveLaptopBehindNat` later
+ * @param releases the released commits that the machines can install. With any, the file calls `moveLaptopBehindNat` later
  */
 export function useMachines(servers: readonly Name[], needs: readonly Need[], releases: readonly string[] = []): void {
   const names = [...servers, "laptop", "neighbour"] as const;
@@ -108,8 +108,6 @@ export function step(title: string, run: () => Promise<void>, timeout?: number):
 export async function provision(machine: TestMachine, commit?: string): Promise<void> {
   await machine.install(commit);
   await enableFirewall(machine, userRange);
-  // The guide of the earlier releases also had this rule.
-  if (commit) await machine.run(`ufw allow from ${machine.ip.replace(/\d+$/, "0/26")} to any port 1024:65535 proto tcp`);
   await startServices(machine);
   importImages(machine.pathOf("/run/docker.sock"));
 }

@@ -1,6 +1,5 @@
 // The deployer's Compose project, and the record of the rows that PostgreSQL has committed.
 import { expect } from "vitest";
-import type { TestMachine } from "../support/machines/cluster-machines.ts";
 import { asAdmin, asDeployer, on, poll } from "./cluster.ts";
 import { unixUser } from "./images.ts";
 
@@ -44,8 +43,6 @@ let lastBatch = 0;
 export const sql = async (statement: string): Promise<string> =>
   (await asDeployer(`exec /shop/client -- ${psql} -c "${statement}"`)).trim();
 
-export const databaseGiB = async (): Promise<number> => Number(await sql("select pg_database_size('postgres')")) / 2 ** 30;
-
 /** Commits about 100 MB of rows. A new table needs no write-ahead log. */
 export async function addBatch(): Promise<void> {
   const batch = ++lastBatch;
@@ -76,24 +73,6 @@ export async function expectEveryRow(): Promise<void> {
   expect(await sql(`set jit = off; select ${counts.join(" + ")}`)).toBe(`${committed.batches.length * rowsPerBatch}`);
   const stored = new Set((await sql("select id from orders")).split("\n"));
   expect(committed.orders.filter((id) => !stored.has(id))).toEqual([]);
-}
-
-/** Returns the services that respond to a machine at their host ports, which they have until the project is on the cluster network. */
-export async function servicesOpenTo(client: TestMachine): Promise<string[]> {
-  const server = on.b;
-  const ports = () => server.run("docker ps --format '{{.Ports}}'");
-  await poll(ports).toMatch(/^(?=[^]*->5432)(?=[^]*->6379)/);
-  const listing = await ports();
-  // The client has PostgreSQL's image, so it also gets a host port for 5432, on which nothing listens.
-  const hostPortsOf = (port: number) => new Set(listing.match(new RegExp(`\\d+(?=->${port})`, "g"))?.map(Number));
-  const probes = [
-    ["postgres", 5432, (port: number) => `pg_isready -t 3 -U postgres -h ${server.ip} -p ${port}`],
-    ["redis", 6379, (port: number) => `timeout 3 redis-cli -h ${server.ip} -p ${port} ping`],
-  ] as const;
-  const results = probes.flatMap(([name, port, command]) =>
-    [...hostPortsOf(port), port].map(async (one) => ((await client.attempt(command(one))).status === 0 ? [name] : [])),
-  );
-  return [...new Set((await Promise.all(results)).flat())];
 }
 
 /** The databases respond to their project, have no host port, and stay closed to a neighbour that routes to them through their machine. */

@@ -1,4 +1,4 @@
-// Three masters that an earlier release has created are upgraded, operated, destroyed and restored. Every scenario needs "upgrade".
+// Three masters that the last release has created are upgraded, operated, destroyed and restored. Every scenario needs "upgrade".
 import { describe } from "vitest";
 import { release, useMachines } from "./cluster.ts";
 import { access } from "./scenarios/access.ts";

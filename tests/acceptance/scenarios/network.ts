@@ -67,7 +67,7 @@ export function network(): void {
     for (const name of servers) expect(await on[name].run("docker ps --format '{{.Ports}}'")).not.toContain("->");
   });
 
-  step("a second team reaches it in the upgraded cluster, until isolation is turned on as doctor recommends", async () => {
+  step("a second team reaches it until isolation is turned on as doctor recommends", async () => {
     hosts = [await addressOf("zoo1"), await addressOf("zoo2"), "zoo3.zoo.mesolite.internal"];
     for (const command of [inContainer, onHost]) expect(await openToRival(command, hosts)).toEqual(hosts);
     const tasks = await runningIds();

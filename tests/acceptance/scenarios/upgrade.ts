@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
+import { version } from "../../../package.json";
 import { publicAddressOf } from "../../support/machines/hosts.ts";
+import { laterPackage } from "../../support/machines/later-package.ts";
 import { repository } from "../../support/program.ts";
 import {
   addressOf,
@@ -21,11 +23,35 @@ import {
   welcome,
 } from "../cluster.ts";
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
-import { addBatch, databaseGiB, expectEveryRow, expectPrivate, servicesOpenTo, sql, whileOrdering } from "../shop.ts";
+import { addBatch, expectEveryRow, expectPrivate, sql, whileOrdering } from "../shop.ts";
 import { expectServed, requestsOf, startLoad } from "../web.ts";
 import { deployShop, startThreeMasters } from "./setup.ts";
 
-const commits = async (): Promise<unknown[]> => (await status()).machines.map(({ report }) => report?.gitSha?.slice(0, 8));
+const commits = async (): Promise<unknown[]> =>
+  (await status()).machines.map(({ report }) => report?.gitSha?.slice(0, release.length));
+const { gitSha } = JSON.parse(readFileSync(`${repository}/dist/build.json`, "utf8"));
+
+/** Runs `cluster upgrade` while every proxy serves requests and PostgreSQL commits rows. No request fails, and no task restarts. */
+async function changeVersion(words: string, commit: string): Promise<void> {
+  // The load makes /shop/web scale.
+  const fixedTasks = async (): Promise<string[]> => (await runningIds()).filter((id) => !id.startsWith("shop_web."));
+  const before = await fixedTasks();
+  expect(before).toHaveLength(6);
+  const load = await startLoad("web.test", "a", "b", "c");
+  const startedMs = Date.now();
+  try {
+    await whileOrdering(() => on.laptop.run(`mesolite cluster upgrade ${words} --yes`, 500_000));
+    expect(load.child.exitCode).toBeNull();
+  } finally {
+    await load.stop();
+  }
+  printTime(`cluster upgrade ${words}`, startedMs);
+  expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+  await expectMembers(["a", "b", "c"]);
+  expect(await commits()).toEqual(Array(3).fill(commit.slice(0, release.length)));
+  await poll(fixedTasks).toEqual(before);
+  await expectEveryRow();
+}
 
 /** Creates the cluster with the last release, and leaves three masters with the current build, /web and /shop. */
 export function upgrade(): void {
@@ -34,44 +60,32 @@ export function upgrade(): void {
     expect(await commits()).toEqual([release, release, release]);
   });
 
-  step("a deployer runs PostgreSQL, Redis and nginx from a Compose file", deployShop);
-
-  step("the release serves the databases to the laptop, and kills PostgreSQL at 1 GiB", async () => {
-    await poll(() => servicesOpenTo(on.laptop)).toEqual(["postgres", "redis"]);
-    await whileOrdering(async () => {
-      for (let count = 0; count < 8; count++) await addBatch();
-      // With the write-ahead log, these batches cross the limit, so the kill may interrupt them.
-      for (let count = 0; count < 3; count++) await addBatch().catch(() => {});
-      await poll(() => asDeployer("history /shop/db")).toMatch(/limit exceeded/);
-    });
+  step("a deployer runs PostgreSQL, Redis and nginx from a Compose file, and isolation is turned off", async () => {
+    await deployShop();
+    await addBatch();
+    await asAdmin("config set network.isolation false");
   });
 
-  step("the machines are upgraded one at a time, and every other task keeps running", async () => {
-    const others = async (): Promise<string[]> => (await runningIds()).filter((id) => !id.startsWith("shop_db."));
-    const before = await others();
-    expect(before).toHaveLength(6);
-    const startedMs = Date.now();
-    for (const machine of [on.c, on.b, on.a]) {
-      await machine.install();
-      await machine.setUp("join");
-    }
-    printTime("Upgrade of three machines", startedMs);
-    await expectMembers(["a", "b", "c"]);
-    const { gitSha } = JSON.parse(readFileSync(`${repository}/dist/build.json`, "utf8"));
-    expect(await commits()).toEqual(Array(3).fill(gitSha.slice(0, 8)));
-    await poll(others).toEqual(before);
-    await expectDaemonsWithoutRoot(on.a);
-    expect(await on.a.run("ss -Hltn6 sport = :80 or sport = :443")).toBe("");
-    await expectServed("b", "a", "b", "c");
-  });
+  step(
+    "the released CLI upgrades the cluster under traffic, which loses no task, request or row",
+    async () => {
+      on.laptop.write("current.tgz", await laterPackage(version));
+      await changeVersion("current.tgz", gitSha);
+      await expectDaemonsWithoutRoot(on.a);
+      await expectServed("b", "a", "b", "c");
+    },
+    600_000,
+  );
 
-  step("without another apply, PostgreSQL is back with every row, grows, and is closed to the laptop", async () => {
-    await expectEveryRow();
-    for (let count = 0; count < 3; count++) await addBatch();
-    expect(await databaseGiB()).toBeGreaterThan(1);
-    await poll(() => servicesOpenTo(on.c)).toEqual(["postgres", "redis"]);
-    expect(await servicesOpenTo(on.laptop)).toEqual([]);
-  });
+  step(
+    "the cluster returns to the release with the data of the current build, and is upgraded again",
+    async () => {
+      await on.laptop.run("for value in one two; do printf $value | mesolite secret set replaced; done");
+      await changeVersion("--rollback", release);
+      await changeVersion("current.tgz", gitSha);
+    },
+    1_200_000,
+  );
 
   step(
     "the masters get public addresses, and the logins from the release still work when the laptop moves behind NAT",
@@ -87,19 +101,11 @@ export function upgrade(): void {
     },
   );
 
-  step("the upgraded laptop applies the same file, which moves it to the cluster network without a failed request", async () => {
-    await poll(warnings).toBe("");
-    const load = await startLoad("shop.test", "a", "b", "c");
-    try {
-      await asDeployer("apply compose.yaml --timeout 150secs");
-    } finally {
-      await load.stop();
-    }
-    expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+  step("the upgraded laptop applies the same file, which leaves the databases running and private", async () => {
+    const before = await runningIds("/shop/db");
+    await asDeployer("apply compose.yaml --timeout 150secs");
+    expect(await runningIds("/shop/db")).toEqual(before);
     await expectPrivate();
-    await expectEveryRow();
-    // An app counts as crashing until its task has run for a while.
-    await poll(() => asDeployer("apps")).toMatch(/^\/shop\/db +Running[^]*^\/shop\/web +Running/m);
     await poll(() => asDeployer("top")).toContain("/shop/web");
     await poll(warnings).toBe("");
   });
