@@ -1,7 +1,6 @@
 // @module-tag slow
-// Running clusters of the releases are upgraded to this build. The acceptance suite upgrades three masters of 4ebc1bbc.
+// Running clusters of the releases are upgraded to this build. The acceptance suite upgrades three masters of 0.5.0.
 import { expect, onTestFinished, test } from "vitest";
-import { version } from "../../package.json";
 import { importImages } from "../acceptance/images.ts";
 import { openTestMachines, parseInitOutput } from "../support/machines/cluster-machines.ts";
 import { laterPackage } from "../support/machines/later-package.ts";
@@ -55,31 +54,31 @@ volumes: { data: {} }
 `;
 
 test(
-  "0.4.0 upgrades itself, is rolled back and upgrades again, while a project keeps its tasks and rows",
+  "0.5.0 upgrades itself, is rolled back and upgrades again, while a project keeps its tasks and rows",
   options,
   async (context) => {
     need(context, "root", "netns", "cgroups", "curlAndJq", "docker", "zookeeper", "postgresql", "redis", "nginx", "wireguard");
-    const { a, b, c, laptop } = await machinesWith("c00fe828", ["a", "b", "c", "laptop"]);
+    const { a, b, c, laptop } = await machinesWith("6dfa721d8", ["a", "b", "c", "laptop"]);
     for (const machine of [a, b, c]) importImages(await machine.startEngine());
     const { masterToken, login, password } = parseInitOutput(await a.setUp("init"));
     await Promise.all([b, c].map((machine) => machine.setUp(`join ${masterToken}`)));
     laptop.write("shop/compose.yaml", project);
-    laptop.write("next.tgz", await laterPackage(version));
+    laptop.write("next.tgz", await laterPackage("99.0.0"));
     await laptop.run(`echo ${password} | ${login} --principal admin --password-stdin`);
     const machines = async () =>
       (await laptop.json("mesolite cluster status --json")).machines.map(({ health, report }) => `${health} ${report?.version}`);
     const containers = () => Promise.all([a, b, c].map((machine) => machine.run("docker ps -q")));
     const sql = (text) => laptop.run(`mesolite exec /shop/db -- psql -h 127.0.0.1 -U postgres -Atc "${text}"`);
     const apply = () => laptop.run("cd shop; mesolite apply --timeout 150secs");
-    await poll(machines).toEqual(Array(3).fill("ready 0.4.0"));
+    await poll(machines).toEqual(Array(3).fill("ready 0.5.0"));
     await apply();
     await sql("create table orders as select generate_series(1, 1000)");
     const before = await containers();
 
     for (const [words, expected] of [
-      ["next.tgz", version],
-      ["--rollback", "0.4.0"],
-      ["next.tgz", version],
+      ["next.tgz", "99.0.0"],
+      ["--rollback", "0.5.0"],
+      ["next.tgz", "99.0.0"],
     ]) {
       await laptop.run(`mesolite cluster upgrade ${words} --yes`, 900_000);
       await poll(machines).toEqual(Array(3).fill(`ready ${expected}`));

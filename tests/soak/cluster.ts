@@ -31,8 +31,6 @@ const backupPath = "/run/backups";
 export interface Cluster {
   readonly laptop: TestMachine;
   readonly servers: readonly [master: TestMachine, agent: TestMachine];
-  /** Whether `remove` has `--volumes`, which 0.4.0 lacks. */
-  readonly canRemoveVolumes: boolean;
 }
 
 export function openMachines(directory: string, release: string | undefined): Promise<SoakMachines> {
@@ -76,7 +74,6 @@ export async function startCluster({ byName }: SoakMachines, release: string | u
   return {
     laptop,
     servers: [master, agent],
-    canRemoveVolumes: (await laptop.run("mesolite remove --help")).includes("--volumes"),
   };
 }
 

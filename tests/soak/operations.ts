@@ -66,7 +66,7 @@ export async function backUpAndRestore(trial: Trial, random: Random): Promise<vo
   const service = pickVolumeOwner(trial, random);
   if (!service) return;
   await trial.run(`mesolite volumes backup ${trial.appOf(service)}`);
-  if (trial.cluster.canRemoveVolumes) await trial.run(`mesolite volumes verify ${trial.appOf(service)}`); // 0.4.0 has neither.
+  await trial.run(`mesolite volumes verify ${trial.appOf(service)}`);
   await trial.expectUnchanged();
   const visible = (): string => JSON.stringify(trial.replicas.find((replica) => replica.service === service.name)?.writes);
   const [savedLedger, savedWrites] = [structuredClone(trial.ledger), visible()];

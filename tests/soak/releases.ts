@@ -152,7 +152,7 @@ export async function rollBackFurther(trial: Trial, random: Random): Promise<voi
 
 export async function removeAndApply(trial: Trial, random: Random): Promise<void> {
   const { project } = trial;
-  const deletesData = random.below(4) === 0 && trial.cluster.canRemoveVolumes;
+  const deletesData = random.below(4) === 0;
   await trial.run(`mesolite remove -r ${trial.group} --yes${deletesData ? " --volumes" : ""}`);
   await trial.expectRunning({ ...project, services: [] });
   trial.releases.clear();

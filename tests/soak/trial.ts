@@ -167,9 +167,9 @@ export class Trial {
 
   /** Removes the project, in whatever state it is. */
   async discard(): Promise<void> {
-    const { laptop, canRemoveVolumes } = this.cluster;
+    const { laptop } = this.cluster;
     for (const name of new Set([this.directory, this.project.name]))
-      await laptop.attempt(`mesolite remove -r /${team}/${name} --force --yes${canRemoveVolumes ? " --volumes" : ""}`);
+      await laptop.attempt(`mesolite remove -r /${team}/${name} --force --yes --volumes`);
   }
 
   #containers(): Promise<Container[]> {

@@ -1,14 +1,9 @@
-/**
- * Data that the first release stored must remain readable and keep its meaning: Marathon's snapshot and log, and a master's
- * recording.
- */
+/** The snapshot and log that Marathon of the first release stored must remain readable and keep their meaning. */
 import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { nodeDisk, openEmbeddedStore } from "@mesolite/coordination";
 import { expect, onTestFinished, test } from "vitest";
-import { replay } from "../../packages/cli/src/replay/replay.ts";
 import { agents, FakeCluster } from "../../packages/marathon/test/fake-cluster.ts";
 
 async function open(): Promise<FakeCluster> {
@@ -64,16 +59,4 @@ test("every app can be scaled without restarting tasks", async () => {
     return `${id} ${status} ${after.lastConfigChangeAt === versionInfo.lastConfigChangeAt ? "scaled" : "restarted"}`;
   });
   expect(scaled.filter((line) => !line.endsWith(" 200 scaled"))).toEqual([]);
-});
-
-// The recording has six of the master's seven events that continue time-sliced work. The snapshot was taken while a framework was
-// being removed.
-test.each([
-  ["its first event", undefined, "552 events"],
-  ["its snapshot", "+1hrs", "after a snapshot that covers 335"],
-])("a master's recording replays to the recorded states, starting from %s", (_, until, beginning) => {
-  const { text, exitStatus } = replay(fileURLToPath(new URL("first-release/master", import.meta.url)), { until });
-  expect(text).toContain(beginning);
-  expect(text).toMatch(/The state matches the recording at all \d checkpoints/);
-  expect(exitStatus).toBe(0);
 });

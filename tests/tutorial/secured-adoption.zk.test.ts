@@ -34,7 +34,7 @@ test(
   { tags: ["slow"], timeout: 1_200_000 },
   async (context) => {
     need(context, "root", "netns", "zookeeper");
-    const { m1, w1, w2 } = await openMachines(["m1", "w1", "w2"], "4ebc1bbc");
+    const { m1, w1, w2 } = await openMachines(["m1", "w1", "w2"], "6dfa721d8");
     const zk = `zk://keeper:sesame@${m1.ip}:2181`;
     m1.write("key", randomBytes(32));
     await m1.run(`printf 'dataDir=/var/lib/zookeeper\\nclientPort=2181\\nadmin.enableServer=false\\n' > /etc/zookeeper/conf/zoo.cfg
@@ -82,7 +82,7 @@ test(
     expect(await m1.run(`${blockOf("adopt.md", "--undo")} --yes`)).toContain("is undone");
     await expect(w1.run(adoptCommand(w1, first.agentToken))).rejects.toThrow("No master in the join token responds");
     await w2.powerOff();
-    await m1.install("4ebc1bbc");
+    await m1.install("6dfa721d8");
     startLeaders();
     expect(await tasksAt(m1, `curl -fsS ${oldUrl}`)).toEqual(tasks);
     await retry(m1, `curl -fsS --cacert /tmp/tls/ca.pem -u ann:a https://${m1.ip}:5050/state | grep -q '"activated_slaves":1'`);

@@ -48,6 +48,6 @@ export const networkStatusSchema = object(
     isReady: boolean("Whether Compose projects use the network. Once true, it stays true."),
     waitsFor: array(string(), "The conditions that are missing for `isReady`."),
   },
-  "The cluster network. Absent if no machine supports it, or if the responding master runs an older release.",
+  "The cluster network. Absent if no machine supports it.",
 );
 export type ClusterNetworkStatus = Infer<typeof networkStatusSchema>;

@@ -38,7 +38,7 @@ export const installationSchema = object(
       "The machine's last turn in an upgrade.",
     ).optional(),
   },
-  "The installation of Mesolite on a machine. Absent before version 0.4.0.",
+  "The installation of Mesolite on a machine.",
 );
 export type InstallationReport = Infer<typeof installationSchema>;
 

@@ -168,8 +168,8 @@ export const machineReportSchema = object(
     protocol: integer("The version of the protocol between member daemons."),
     machineId: string("The ID of the machine."),
     isReady: boolean("Whether the machine has joined, and the member daemon has started all daemons."),
-    writtenRevision: integer("The revision of the cluster state from which the daemons' files were written.").optional(),
-    keysRevision: integer("The revision that began the last step of a key rotation that the machine has completed.").optional(),
+    writtenRevision: integer("The revision of the cluster state from which the daemons' files were written."),
+    keysRevision: integer("The revision that began the last step of a key rotation that the machine has completed."),
     certificateExpiresAtMs: integer("The expiry time of the machine's certificate, in milliseconds since the epoch."),
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),
@@ -180,7 +180,7 @@ export const machineReportSchema = object(
     addresses: array(string(), "The IP addresses of the machine's network interfaces.").optional(),
     missingPrograms: array(string(), "The programs for backups and moves of volumes that the machine lacks.").optional(),
     network: linkReportSchema.optional(),
-    installation: installationSchema.optional(),
+    installation: installationSchema,
     zookeeperPlainPort: integer("The port on which ZooKeeper accepts clients without TLS, if there is one.").optional(),
     warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },
@@ -190,7 +190,7 @@ export type MachineReport = Infer<typeof machineReportSchema>;
 
 const healthSchema = enumOf(
   ["ready", "joining", "starting", "degraded", "failing", "missing"],
-  "The result of all checks of the machine. The warnings have the causes. Absent if the responding master runs an older release.",
+  "The result of all checks of the machine. The warnings have the causes.",
 );
 export type MachineHealth = Infer<typeof healthSchema>;
 
@@ -234,7 +234,7 @@ export const whoamiSchema = object(
       "The role. Machines and Marathon have the role `machine`.",
     ),
     groups: array(string(), "The groups in which a deployer may change apps, or those of a framework account's teams."),
-    teams: array(string(), "The teams of those groups. Absent if the responding master runs an older release.").optional(),
+    teams: array(string(), "The teams of those groups."),
     projects: array(string(), "For a token that is limited to some projects of its team, their names or patterns.").optional(),
   },
   "The caller's identity.",

@@ -67,7 +67,7 @@ export function errorCodeOfStatus(status: number): ErrorCode {
 }
 
 /**
- * Returns the code of an error response. Apache Marathon and Mesolite before 0.1.0 of 2026-12-29 send no code, so this function
+ * Returns the code of an error response. Apache Marathon sends no code, so this function
  * derives one from the error message. No other function may derive a code from a Marathon message. The derived code is
  * `agentNotFound` for a missing agent, and `notFound` for any other missing resource. A newer server may return a code that is
  * not in `errorCodes`.

@@ -148,10 +148,7 @@ export const appExplanationSchema = object(
     waitingSinceMs: number("The time at which the instances started waiting, in milliseconds since the epoch.").optional(),
     needs: amountsSchema.describe("The resources of one task."),
     causes: array(causeSchema, "The causes, most important first."),
-    help: array(
-      adviceSchema,
-      "Up to three suggested actions, with the smallest change first. Older releases omit this field.",
-    ).optional(),
+    help: array(adviceSchema, "Up to three suggested actions, with the smallest change first."),
     agents: array(unmatchedAgentSchema, "The last unused offer of each agent, closest match first."),
     processedOffers: integer("The number of offers that were processed since the last launch attempt.").optional(),
     sinceLaunchAttempt: array(
@@ -179,8 +176,8 @@ export const appExplanationSchema = object(
       .describe("Who has the resources that the app lacks, and what would free them. Present only while it waits for offers.")
       .optional(),
     waitsForOffers: boolean(
-      "Whether the app is waiting for offers. If false, the `master` field does not explain why the app is not running. Older releases omit this field.",
-    ).optional(),
+      "Whether the app is waiting for offers. If false, the `master` field does not explain why the app is not running.",
+    ),
   },
   "Why an app or job is not running as specified.",
 ).named("Explanation");

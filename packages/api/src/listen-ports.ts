@@ -52,7 +52,7 @@ export function includesPort({ port, lastPort = port }: ListenPorts, number: num
   return port <= number && number <= lastPort;
 }
 
-/** Whether this is one TCP port on all addresses, which is all that a release before 0.4.0 can open. */
+/** Whether this is one TCP port on all addresses. */
 export function isPlainPort({ address, lastPort, mode }: ListenPorts): boolean {
   return address === undefined && lastPort === undefined && mode !== "udp";
 }

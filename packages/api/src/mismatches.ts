@@ -69,7 +69,7 @@ const mismatchSchema = union(
     object(
       {
         reason: literal("NoCorrespondingReservationFound"),
-        needsUpgrade: boolean("True if the agent does not support persistent volumes.").optional(),
+        needsUpgrade: boolean("Never set.").optional(),
         ...mismatchText,
       },
       "None of the waiting instances has its persistent volumes on this agent.",

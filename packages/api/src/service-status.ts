@@ -93,10 +93,7 @@ export const serviceProblemSchema = union(
         code: literal("portNotOpen"),
         listen: string("The listener, such as `7001` or `127.0.0.1:514/udp`."),
         port: integer("The first port that is affected."),
-        reason: enumOf(
-          [...portFailureReasons, "olderProxy", "pending"],
-          "`pending`: the proxies have not reported the result yet.",
-        ),
+        reason: enumOf([...portFailureReasons, "pending"], "`pending`: the proxies have not reported the result yet."),
         hosts: array(string(), "Up to three of the proxies."),
         text,
       },
@@ -124,10 +121,6 @@ export const serviceProblemSchema = union(
         text,
       },
       "The app of `forwardAuth` cannot respond, so the route serves nobody.",
-    ),
-    object(
-      { code: literal("olderProxy"), hosts: array(string(), "Up to three of the proxies."), text },
-      "Proxies of an older release do not know the settings of a route.",
     ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
     object(

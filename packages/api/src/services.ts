@@ -19,7 +19,7 @@ export const vipDomain = "l4lb.thisdcos.directory";
 
 /** The timing and limits of the watch protocol, on which Marathon and the watchers must agree. */
 export const watchProtocol = {
-  /** Increases with each release that adds a feature which the daemons of earlier releases would ignore unsafely. */
+  /** Marathon 0.5.0 refuses new access rules, among other changes, while a proxy does not send this. */
   level: 1,
   heartbeatIntervalMs: 1_000,
   /** A watcher reconnects after this long without data. */
@@ -82,7 +82,7 @@ const httpOptions = {
   hostHeader: string("The `Host` header that instances receive instead of the client's.").optional(),
   ...routeSettings,
   guardedPortIndex: integer(
-    "In the watch stream, the port of a rule with an access rule, `maintenance` or `redirectToHost`. `portIndex` is then -1, so that an older proxy, which would ignore these fields, finds no instance.",
+    "In the watch stream, the port of a rule with an access rule, `maintenance` or `redirectToHost`. `portIndex` is then -1, so that a watcher that ignores these fields finds no instance.",
   ).optional(),
 };
 
@@ -165,7 +165,7 @@ const serviceFields = {
   listeners: array(listener, "The single TCP ports on all addresses of the proxies."),
   extendedListeners: array(
     listener,
-    "The listeners with UDP, a range or an address. An older proxy ignores this list, and so never opens a loopback port publicly.",
+    "The listeners with UDP, a range or an address. They are apart, so that a watcher that ignores addresses never opens a loopback port publicly.",
   ).optional(),
   directListeners: array(listener, "The ports that open on the agents of the instances. Proxies ignore them.").optional(),
   awaitsListening: boolean(
@@ -178,9 +178,7 @@ const serviceFields = {
     }),
     "The named networks of the definition. On a cluster network, the service has a virtual IP for all ports.",
   ).optional(),
-  replicaAlias: string(
-    "The alias that stands only for the endpoint with this name. A DNS server of 0.4.0 resolves it to all.",
-  ).optional(),
+  replicaAlias: string("The alias that stands only for the endpoint with this name.").optional(),
   restrictedPorts: array(
     integer("An index in `ports`."),
     "The ports whose access rules belong to routes that another service holds.",
@@ -248,11 +246,11 @@ export const serviceWatcherSchema = object(
       "The ports of SSH and of the daemons on a proxy's machine, which it does not open.",
     ).optional(),
     daemonAddresses: array(string(), "The `ADDRESS:PORT` of each reserved port that is reserved only there.").optional(),
-    ip: string("The address that a proxy listens on. Absent for an older proxy, which does not report its ports.").optional(),
+    ip: string("The address that a proxy listens on. A proxy that sends it also reports its ports.").optional(),
     minPort: integer("The lowest port that a proxy may open, if it is unprivileged.").optional(),
     adminHost: string("The address that `adminPort` is bound to, such as `127.0.0.1` or `0.0.0.0`.").optional(),
     adminPort: integer("The port of a DNS server's HTTP API, or the admin port of a proxy.").optional(),
-    level: integer("Tells the releases of Mesolite's daemons apart during an upgrade. Absent for 0.4.0 and earlier.").optional(),
+    level: integer("The level of the watch protocol that the watcher has sent.").optional(),
   },
   "A DNS server or proxy that follows the services.",
 ).named("ServiceWatcher");

@@ -50,11 +50,4 @@ export interface Recordable<C extends object> {
    * first.
    */
   readonly classes: readonly StateClass[];
-  /** Migrates recordings of earlier versions to the current format. Absent if the format has never changed. */
-  readonly upgrade?: {
-    /** Migrates a state that was read from a snapshot. */
-    state(core: C): void;
-    /** Migrates a recorded event. `core` has already processed all earlier events. */
-    event(core: C, recorded: unknown): unknown;
-  };
 }

@@ -154,8 +154,6 @@ export interface ApiRequestEvent {
   /** For an enforced change: what its uploads would destroy. The server process has asked the agents. */
   readonly uploadChecks?: UploadChecks | undefined;
   readonly drainFacts?: DrainFacts | undefined;
-  /** Set in the recordings of older releases, whose server deleted evacuations with a request that needs no permission. */
-  readonly isInternal?: true;
   /** For DELETE /v2/leader, the compressed backup that `restore` names. The server process has read and checked it. */
   readonly restoreContent?: Uint8Array;
 }

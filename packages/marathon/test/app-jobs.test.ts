@@ -67,11 +67,14 @@ describe("a job with run.app", () => {
     expect(submit(c, {})?.agent_id.value).toBe("agent-2");
   });
 
-  it("survives a failover, and is stored so that an older leader cannot run it outside the container", () => {
+  it("is read from a record of 0.5.0, and survives a failover", () => {
     const c = cluster();
     deploy(c, app("/shop/web"));
     c.http("POST", "/v1/jobs", { id: "shop.once", run: { app: "web", args: ["fix"] } });
-    expect(JSON.parse(decodeUtf8(c.store.get("jobs/shop.once")!)).run).not.toHaveProperty("args");
+    const job = JSON.parse(decodeUtf8(c.store.get("jobs/shop.once")!));
+    const record = { ...job, command: { args: ["fix"] }, run: { ...job.run, cmd: "exit 125", args: undefined } };
+    c.store.set("jobs/shop.once", new TextEncoder().encode(JSON.stringify(record)));
+    c.restart();
     c.http("POST", "/v1/jobs/shop.once/runs");
     c.restart();
     c.advance(8_000);

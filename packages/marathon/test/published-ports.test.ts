@@ -6,9 +6,12 @@ import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { machineNetwork } from "./networked-apps.ts";
 
 const daemonPorts = [53, 80, 443, 8443, 9090];
-const older = { kind: "proxy", host: "old", groups: ["external"], port: 80, httpsPort: 443, adminPort: 9090 } as const;
 const current = {
-  ...older,
+  kind: "proxy",
+  groups: ["external"],
+  port: 80,
+  httpsPort: 443,
+  adminPort: 9090,
   host: "10.0.0.1",
   ip: "0.0.0.0",
   reservedPorts: [22, ...daemonPorts],
@@ -77,15 +80,6 @@ it("shows an address only while a proxy reports it as open", () => {
   expect(service(c).problems[0].text).toContain("another program uses port 514");
   report(c);
   expect(service(c).addresses).toEqual([{ kind: "udp", address: "10.0.0.1:514/udp", portIndex: 0 }]);
-});
-
-it("gives an older proxy neither a loopback port nor the port of a daemon", () => {
-  const c = start([current, older]);
-  put(c, "/a", "127.0.0.1:5432");
-  report(c);
-  expect(service(c)).toMatchObject({ listeners: [], addresses: [{ address: "127.0.0.1:5432", loopback: true }] });
-  expect(service(c).problems[0]).toMatchObject({ reason: "olderProxy", hosts: ["old"] });
-  expect(put(c, "/b", "9090").status).toBe(422);
 });
 
 it("recovers a proxy that an earlier release has stored", () => {
@@ -204,32 +198,5 @@ describe("the plan of ports", () => {
     put(c, "/blog", "80");
     expect(plan(c, wanted)).toEqual({ listen, conflict: expect.stringContaining(fix) });
     expect(put(c, "/shop/web", wanted)).toMatchObject({ status: 403, text: expect.stringContaining(fix) });
-  });
-});
-
-describe("during an upgrade", () => {
-  const restricted = sleepApp("/a", 1, {
-    portDefinitions: [{ port: 0 }],
-    expose: [{ host: "a.example", allow: ["10.0.0.0/8"] }],
-  });
-  const resident = sleepApp("/db", 1, {
-    container: { type: "MESOS", volumes: [{ containerPath: "d", persistent: { size: 1 } }] },
-  });
-  const refusals = (c: FakeCluster): boolean[] =>
-    [
-      c.http("POST", "/v2/apps", restricted),
-      c.http("POST", "/v2/volume-operations", { kind: "move", target: "/db" }),
-      c.http("POST", "/v2/apps", sleepApp("/n", 1, { networks: [{ mode: "container", name: "@team" }] })),
-    ].map(({ text }) => text.includes("runs an earlier release. Finish the upgrade first"));
-
-  it.each([
-    ["an older master", older, [true, true, true]],
-    ["an older agent machine", { ...older, reservedPorts: [80] }, [true, false, false]],
-    ["no older machine", { ...older, level: 1 }, [false, false, false]],
-  ])("%s limits access rules, moves and the networks of commands", (_, other, expected) => {
-    const c = start([{ ...current, level: 1 }, other], { network: machineNetwork });
-    c.http("POST", "/v2/apps", resident);
-    c.advance(3_000);
-    expect(refusals(c)).toEqual(expected);
   });
 });

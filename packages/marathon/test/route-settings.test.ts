@@ -92,7 +92,6 @@ test("a service reports the settings that keep clients away", () => {
   expect(problems()).toMatchObject([
     { code: "passwordSecret", secret: "users" },
     { code: "authApp", app: "/shop/login", reason: "noSuchApp" },
-    { code: "olderProxy", hosts: ["p"] },
     { code: "maintenance" },
   ]);
   c.http("POST", "/v2/apps", sleepApp("/shop/login", 0));

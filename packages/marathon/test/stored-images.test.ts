@@ -10,7 +10,7 @@ const pinned = `${tagged}@sha256:${id}`;
 const size = { cpus: 0.1, mem: 32 };
 const app = (image: string) => sleepApp("/web", 1, { container: { type: "DOCKER", docker: { image } }, env: { image: tagged } });
 
-/** The first agent runs an older release. */
+/** The first agent cannot load stored images. */
 function clusterOf(...platforms: string[]): FakeCluster {
   const attributes = [[], ...platforms.map((value) => [{ name: platformAttributeName, type: "TEXT", text: { value } } as const])];
   const c = new FakeCluster(agents(attributes.length).map((agent, i) => ({ ...agent, attributes: attributes[i] ?? [] }))).start();
@@ -57,12 +57,12 @@ test("a one-off run that has finished does not keep its image in use", () => {
   expect([c.marathon.state.jobs.jobs.size, ...contentUses(c.marathon.state)]).toEqual([1]);
 });
 
-test("explain names an older agent and another architecture", () => {
+test("explain names an agent without stored images and another architecture", () => {
   const c = clusterOf("linux/amd64");
   c.http("POST", "/v2/apps", app(pinned));
   c.advance(30_000);
   const text = JSON.stringify(c.http("GET", "/v2/apps/web/explain").json);
-  expect(text).toContain("runs an older release");
+  expect(text).toContain("has no --marathon");
   expect(text).toContain("built for linux/arm64, but the agent is linux/amd64");
 });
 

@@ -50,7 +50,6 @@ test.each<[UploadCheck, string, string, string, object]>([
   [{ kind: "compared", conflicts: list }, "filesConflict", "a, b and 1 more", "dataLoss", { overwrites: "digest" }],
   [{ kind: "compared", removals: list }, "filesDeleted", "a, b and 1 more", "dataLoss", { mayRemove: true }],
   [{ kind: "failed", reason: "no route" }, "filesUnchecked", "no route", "downtime", {}],
-  [{ kind: "unsupported" }, "filesUnchecked", "too old", "dataLoss", {}],
 ])("objects after the check %j, and passes on only that consent", (check, code, text, consent, terms) => {
   const { c, launches, put } = deployed(check);
   expect(put("dryRun=true").json.objections).toEqual([{ code, consent, id: "/shop/web", text: expect.stringContaining(text) }]);

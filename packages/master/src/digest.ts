@@ -20,10 +20,10 @@ export function masterDigest({ state, allocator }: Master): Iterable<string> {
     ["unreachableAgents", [...state.unreachableAgents.values()]],
     ["goneAgents", [...state.goneAgents.values()]],
     ["offers", [...state.offers.values()]],
-    ...operationsOf(state),
-    // Omitted when empty, so that recordings that predate these fields keep their hashes.
-    ...(state.authentications > 0 ? [["authenticated", [...state.authenticated, ...state.authenticating]] as const] : []),
-    ...(state.machines.size > 0 ? [["machines", [...state.machines.values(), ...state.inverseAsks]] as const] : []),
+    ["operations", [...state.operations.values()].flatMap((ofAgent) => [...ofAgent.values()])],
+    ["ended operations", [...state.operationEnds]],
+    ["authenticated", [...state.authenticated, ...state.authenticating]],
+    ["machines", [...state.machines.values(), ...state.inverseAsks]],
     [
       "executors",
       [...state.executors.values()].flatMap((byFramework) => [...byFramework.values()].flatMap((ids) => [...ids.values()])),
@@ -35,18 +35,6 @@ export function masterDigest({ state, allocator }: Master): Iterable<string> {
     ]),
   ];
   return pieces([now, canonicalText(shares), String(allocator.isPaused)], records);
-}
-
-/**
- * Operations are omitted from the digest when there are none. This keeps the hashes valid in recordings from the first Mesolite
- * release, which had no operations.
- */
-function operationsOf({ operations, operationEnds }: MasterState): readonly (readonly [string, readonly unknown[]])[] {
-  if (operations.size + operationEnds.size === 0) return [];
-  return [
-    ["operations", [...operations.values()].flatMap((ofAgent) => [...ofAgent.values()])],
-    ["ended operations", [...operationEnds]],
-  ];
 }
 
 function* pieces(texts: readonly string[], records: readonly (readonly [string, readonly unknown[]])[]): Iterable<string> {

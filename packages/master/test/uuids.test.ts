@@ -28,7 +28,7 @@ test("operations of frameworks and of operators are sent with version 4 UUIDs", 
   }
 });
 
-test("an acknowledgement with an invalid UUID reaches the agent only if the agent sent that UUID", () => {
+test("an acknowledgement with an invalid UUID does not reach the agent", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const framework = world.newScheduler().subscribe();
@@ -40,8 +40,4 @@ test("an acknowledgement with an invalid UUID reaches the agent only if the agen
   framework.acknowledge({ ...framework.lastStatus, uuid });
   framework.acknowledge({ ...framework.lastStatus, task_id: { value: "unknown" }, uuid });
   expect(forwarded()).toEqual([]);
-
-  agent.update("t", "TASK_RUNNING", { uuid }); // Agents of earlier releases forward any 16 bytes from an executor.
-  framework.acknowledge(framework.lastStatus);
-  expect(forwarded()).toEqual([uuid]);
 });

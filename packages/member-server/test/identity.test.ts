@@ -90,7 +90,7 @@ test("after all masters have new addresses, one recovers, the agents follow, and
   await newA.setUpAgain(joinWith(undefined, true));
   await run(newA);
   await expect.poll(() => c.read("marathons")).toBe(`https://${newA.options.ip}:${cluster.ports.marathon}`);
-  // An older daemon sends only its ID.
+  // `mesolite join` sends only its ID.
   await expect(newA.client().call("GET /view", { query: { id: ids[1]! } })).rejects.toMatchObject({ code: "machineRemoved" });
 
   expect(await newB.setUpAgain(joinWith(await newA.token("agent")))).toMatchObject({ id: ids[1], role: "agent" });

@@ -2,8 +2,6 @@ import { rmSync, writeFileSync } from "node:fs";
 import { expect, test, vi } from "vitest";
 import type { SettingsRequest } from "@mesolite/api";
 import type { MachineNetwork } from "@mesolite/base";
-import type { MachineView } from "@mesolite/membership";
-import { isCompleteView, withKnownNetwork } from "../src/machine/machine-view.ts";
 import { FakeNetworkHost } from "./fake-network-host.ts";
 import { type TestCluster, withFakeZooKeeper } from "./test-cluster.ts";
 
@@ -73,15 +71,6 @@ test("isolation changes without restarts, and turning it on names the projects o
   await expect(cluster.machine("c").join(await a.token("agent"), { networkHost })).rejects.toThrow(
     "overlaps the cluster network",
   );
-
-  // A master of an earlier release has removed `a`.
-  const known = JSON.parse(b.read("view")) as MachineView;
-  const merged = withKnownNetwork(
-    { ...known, revision: known.revision + 1, network: undefined, addresses: [b.options.ip] },
-    known,
-  );
-  expect(merged.network?.peers).toMatchObject([{ name: "b" }]);
-  expect([known, merged].map(isCompleteView)).toEqual([true, false]);
 });
 
 test("a machine on a loopback address has no network, and one without the programs says so", async () => {

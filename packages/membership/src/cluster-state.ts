@@ -149,11 +149,11 @@ export interface MachineView extends Pick<
   "revision" | "clusterId" | "name" | "externalZooKeeper" | "rotation" | "servesIpv6"
 > {
   readonly users: readonly ViewedUser[];
-  /** Absent in a view from a master before 0.4.0. */
+  /** Absent in a stored view from before 0.4.0. */
   readonly teams?: readonly TeamRecord[];
   /** All master machines, including those that are still joining. */
   readonly masters: readonly Machine[];
-  /** The IP addresses of all machines. Absent in a view from a master before 0.4.0. */
+  /** The IP addresses of all machines. Absent in a stored view from before 0.4.0. */
   readonly addresses?: readonly string[];
   /** The public keys of Marathon and of the masters' local administrators, by principal. */
   readonly serviceKeys: Readonly<Record<string, string>>;
@@ -161,7 +161,7 @@ export interface MachineView extends Pick<
   readonly otherServiceKeys?: Readonly<Record<string, string>> | undefined;
   /** The settings of the machine that receives or stores the view. They may contain secrets. */
   readonly settings?: MachineSettings | undefined;
-  /** Absent in a view from a master before 0.4.0. */
+  /** Absent in a stored view from before 0.4.0. */
   readonly network?: NetworkView | undefined;
   readonly upgrade?: UpgradeTurn | undefined;
   /** Only for some agent machines. It contains secrets. */

@@ -25,7 +25,7 @@ export class WebUiRelay {
       const marathon = connect({ ...hostAndPortOf(new URL(url)), ...options }).on("error", () => {});
       try {
         await once(marathon, "connect", { signal: AbortSignal.timeout(connectTimeoutMs) });
-        // If this fails, as with a Marathon before 0.4.0, the requests count as this machine's.
+        // If this fails, the requests count as this machine's.
         await fetchText(
           new URL(`/relayed-connections?port=${marathon.localPort}&client=${encodeURIComponent(address)}`, url).href,
           {

@@ -72,7 +72,6 @@ export {
   hasMarker,
   imageAwareLabel,
   noImagesAttribute,
-  noVolumesAttribute,
   platformAttributeName,
   unclaimedVolumesAttributeName,
 } from "./agent-markers.ts";

@@ -23,14 +23,6 @@ describe("resource versions of an agent", () => {
     );
   });
 
-  test("keep their order when an earlier release made them as version 7 UUIDs", () => {
-    const first = bytesOf("019b58a0-0000-7123-a456-0123456789ab");
-    const second = bytesOf("019b58a0-0001-7123-a456-0123456789ab");
-    expect([isEarlierVersion(first, second), isEarlierVersion(second, first)]).toEqual([true, false]);
-    expect(isOfSameRun(first, second)).toBe(true);
-    expect(isEarlierVersion(second, bytesOf(firstResourceVersion(new Random(1), 0x019b58a00002)))).toBe(true);
-  });
-
   test("belong to a new run after a restart, and are unordered for Apache Mesos agents", () => {
     const random = new Random(1);
     const [before, after] = [firstResourceVersion(random, 1_000), firstResourceVersion(random, 2_000)].map(bytesOf);

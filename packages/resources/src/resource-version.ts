@@ -2,8 +2,8 @@
  * An agent generates a new resource version whenever it must reject the launches that are still in flight. Messages on different
  * connections can arrive out of order, so a Mesolite agent generates versions that show which one is newer. Each version is a
  * UUID that consists of a timestamp in milliseconds, followed by random bits that stay the same until the agent restarts.
- *  The UUID's own version field is set to 1, because a Mesos 1.5 master aborts if that field is above 5. Mesolite before
- * 0.1.0 of 2026-12-29 set the field to 7. Apache Mesos agents send random (version 4) UUIDs, which have no order.
+ * The UUID's own version field is set to 1, because a Mesos 1.5 master aborts if that field is above 5. Apache
+ * Mesos agents send random (version 4) UUIDs, which have no order.
  */
 import type { Random } from "@mesolite/base";
 
@@ -42,8 +42,7 @@ function hexOf(version: string): string {
 }
 
 function isOrdered(version: Uint8Array): boolean {
-  const uuidVersion = (version[6] ?? 0) >> 4;
-  return version.length === 16 && (uuidVersion === 1 || uuidVersion === 7);
+  return version.length === 16 && (version[6] ?? 0) >> 4 === 1;
 }
 
 function timeOf(version: Uint8Array): number {

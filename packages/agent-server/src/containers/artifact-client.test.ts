@@ -65,8 +65,3 @@ test("a layer's stream continues after a failover, and fails on wrong content", 
   expect(await read("one")).toBe("one");
   await expect(read("two")).rejects.toThrow("does not match its hash");
 });
-
-test("an older Marathon neither grants access to an image nor has it removed", async () => {
-  const { client } = await clientOf(60_000, (response) => response.writeHead(404).end('{"code":"routeNotFound"}'));
-  await expect(client.images.manifest({ name: "a/web" }, owner, signal)).rejects.toThrow("older release");
-});

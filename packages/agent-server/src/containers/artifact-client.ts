@@ -57,7 +57,7 @@ export class ArtifactClient implements ArtifactSource {
       } catch (error) {
         const { code, message } = error as FinalError;
         if (code === "artifactNotFound" || code === "conflict") return err({ message, isRemoved: code === "artifactNotFound" });
-        throw code === "routeNotFound" ? new Error("the leading Marathon runs an older release of Mesolite") : error;
+        throw error;
       }
     },
     read: (content, signal) => {
@@ -82,7 +82,7 @@ export class ArtifactClient implements ArtifactSource {
   async resolve(uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<ArtifactContent> {
     return this.#request("HEAD", targetOf(uri, owner), signal, async ({ headers }) => {
       const sha256 = /^"([0-9a-f]{64})"$/.exec(headers.etag ?? "")?.[1];
-      if (sha256 === undefined) throw new FinalError("the leading Marathon runs an older release of Mesolite");
+      if (sha256 === undefined) throw new FinalError("Marathon's response has no hash of the artifact");
       return { sha256, sizeBytes: Number(headers["content-length"]) };
     });
   }

@@ -4,8 +4,6 @@ import { findLayerData } from "./find-layer-data.ts";
 /** Files that a container writes this soon after its start are written again at the next one. */
 const startupMs = 60_000;
 const minIntervalMs = 25_000;
-/** A report is repeated, because Marathon 0.4.0 ignores it and may have been upgraded since. */
-const repeatMs = 3_600_000;
 
 /** Follows the measurements of one container's writable layer, and reports a directory in which data accumulates. */
 export class LayerWatch {
@@ -14,7 +12,6 @@ export class LayerWatch {
   #searched = { atMs: 0, bytes: 0 };
   #found: string | undefined;
   #reported: string | undefined;
-  #reportedAtMs = 0;
 
   /** @param report gets undefined when the data is gone */
   constructor(layerDir: () => Promise<string | undefined>, report: (directory: string | undefined) => void) {
@@ -25,14 +22,13 @@ export class LayerWatch {
   /** Searches the layer if its size has changed. Two searches must find data, so that a temporary file does not count. */
   async measured(bytes: number, startedAtMs: number, nowMs: number): Promise<void> {
     const sinceMs = startedAtMs + startupMs;
-    const isRepeatDue = this.#reported !== undefined && nowMs >= this.#reportedAtMs + repeatMs;
-    const isWanted = bytes !== this.#searched.bytes || this.#found !== this.#reported || isRepeatDue;
+    const isWanted = bytes !== this.#searched.bytes || this.#found !== this.#reported;
     if (!isWanted || nowMs < Math.max(sinceMs, this.#searched.atMs + minIntervalMs)) return;
     this.#searched = { atMs: nowMs, bytes };
     const [before, layerDir] = [this.#found, await this.#layerDir()];
     this.#found = layerDir === undefined ? undefined : await findLayerData(layerDir, sinceMs);
-    if (this.#found !== before || (this.#found === this.#reported && !isRepeatDue)) return;
-    [this.#reported, this.#reportedAtMs] = [this.#found, nowMs];
+    if (this.#found !== before || this.#found === this.#reported) return;
+    this.#reported = this.#found;
     this.#report(this.#found);
   }
 }

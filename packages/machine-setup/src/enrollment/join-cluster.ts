@@ -104,13 +104,10 @@ export async function checkAdoption(text: string, agentId: string | undefined): 
   const token = orThrow(parseJoinToken(text));
   const body = { tokenId: token.id, tokenSecret: token.secret, agentId };
   const facts = await askMasters(token, (url, ca) =>
-    new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs })
-      .call("POST /adoption-check", { body, isReadOnly: true })
-      .catch((error: unknown) => {
-        // A release without the route cannot have adopted a cluster.
-        if (error instanceof ClientError && error.status === 404) return { ports: {} };
-        throw error;
-      }),
+    new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs }).call("POST /adoption-check", {
+      body,
+      isReadOnly: true,
+    }),
   );
   return understood(validate(adoptionFactsSchema, facts));
 }

@@ -94,7 +94,7 @@ async function requestRejoin(
   urls: readonly string[],
 ): Promise<unknown> {
   const transport = clusterTransport({ ca, localAddress: ip });
-  let failure = new ClusterError("versionTooOld", "Mesolite on the masters is too old for this change. Upgrade them first");
+  let failure = new ClusterError("unavailable", "No master responds");
   for (const url of urls) {
     const client = new ClusterClient({ url, transport, timeoutMs: requestTimeoutMs });
     const body = rejoinRequest({ id: config.id, name, role, ip }, key, Date.now());
@@ -102,7 +102,6 @@ async function requestRejoin(
       return await client.call("POST /rejoin", { body });
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      if (error.code === "routeNotFound") continue;
       failure = asClusterError(error);
       if (!error.isTransient) break;
     }

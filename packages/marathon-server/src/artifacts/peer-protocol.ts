@@ -86,8 +86,7 @@ export class RemoteReplica implements Replica {
     if (statusCode === 200 || statusCode === 204) return response;
     if (statusCode === loopStatus) this.isSelf = true;
     const text = await readResponseText(response, 2 ** 16);
-    const isOlder = statusCode === 401 || statusCode === 404;
-    const message = isOlder ? "it runs an older release of Mesolite, or has no --artifact_peers" : text.slice(0, 300);
+    const message = statusCode === 401 || statusCode === 404 ? "it has no --artifact_peers" : text.slice(0, 300);
     throw new ArtifactProblem(statusCode === 507 ? 507 : 503, message);
   }
 }
@@ -111,7 +110,7 @@ export async function servePeer(
   try {
     const { method, url = "", headers } = request;
     const { pathname, searchParams: query } = new URL(url, "http://localhost");
-    // A standby before 0.4.0 forwards every request to the leader, which must not respond in its place.
+    // A standby without --artifact_peers forwards every request to the leader, which must not respond in its place.
     if (headers["x-marathon-via"] !== undefined) return await reject(404, "Requests for a replica cannot be forwarded");
     if (!box.verify(`${method} ${url}`, String(headers[signatureHeader])))
       return await reject(403, "the request is not signed with the key of its --secret_key_file");

@@ -3,7 +3,7 @@ import { errorMessage, sameBytes } from "@mesolite/base";
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import { pendingBackupIn, restoredStore, stagedBackupId, storeKeys, withCurrentTasks } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
-import { compressBackup, parseBackup, writeBackup } from "./backup-file.ts";
+import { parseBackup, writeBackup } from "./backup-file.ts";
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 
@@ -32,11 +32,7 @@ export async function prepareStore(store: Store, options: PrepareStoreOptions): 
   const found = await store.load();
   const puts = await backUpForNewBuild(found, options);
   const pending = pendingBackupIn(found);
-  if (!pending) {
-    // A leader before 0.1.0 of 2026-12-29 deletes only the request.
-    if (found.has(storeKeys.pendingRestore)) puts.push(...requestDeleted);
-    return puts.length > 0 && (await commitIfSpace(store, puts, log)) ? applied(found, puts) : found;
-  }
+  if (!pending) return puts.length > 0 && (await commitIfSpace(store, puts, log)) ? applied(found, puts) : found;
   const backup = pending.backup === undefined ? undefined : await backUp(found, pending.backup, log);
   const restore = pending.restore === undefined ? undefined : await planRestore(found, pending.restore, backup, log);
   const outcomeWith = (result: BackupResult | undefined): Put => {
@@ -89,8 +85,9 @@ async function planRestore(
   const location = isStaged ? source : `file://${source}`;
   try {
     if (backup?.succeeded === false) throw new Error("the current state could not be backed up first");
-    // A leader before 0.1.0 of 2026-12-29 stores only the path.
-    const contents = await parseBackup(found.get(storeKeys.pendingRestore) ?? (await compressBackup(source)));
+    const content = found.get(storeKeys.pendingRestore);
+    if (!content) throw new Error("the request has no backup. Send it again");
+    const contents = await parseBackup(content);
     // `mesolite restore` leaves unaffected tasks running. Only the next leader can merge them, because nothing changes any more.
     const wanted = isStaged ? withCurrentTasks(found, contents) : contents;
     return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(found, wanted, Date.now())) };

@@ -10,7 +10,6 @@ test.each([
   [200, "{}", "compared"],
   [200, '{"conflicts":{"paths":1}}', "failed"],
   [503, "{}", "failed"],
-  [404, "", "unsupported"],
 ])("reads the response %i %s as %s", async (status, body, kind) => {
   const server = createServer((_, response) => response.writeHead(status).end(body)).listen(0, "127.0.0.1");
   onTestFinished(() => void server.close());

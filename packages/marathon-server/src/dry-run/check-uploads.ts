@@ -34,7 +34,6 @@ export async function checkUploads(
       maxBytes: maxResponseBytes,
       authorization: agentAuthorization(access.authorization?.(), url),
     });
-    if (status === 404) return { kind: "unsupported" };
     if (status !== 200) throw new Error(text || `status ${status}`);
     const { conflicts, removals } = JSON.parse(text) as UploadLosses;
     return { kind: "compared", conflicts: listOf(conflicts), removals: listOf(removals) };

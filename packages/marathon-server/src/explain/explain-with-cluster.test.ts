@@ -124,7 +124,6 @@ test.each([
 
 test.each([
   ["an error code", { "Mesolite-Error-Code": "agentUnreachable" }, "Any wording", ", whose agent is unreachable"],
-  ["the message of an older master", {}, "Agent S0 was marked gone", ", whose agent was marked gone"],
   ["nothing if the code is not about a lost agent", { "Mesolite-Error-Code": "agentNotFound" }, "Agent S0 was marked gone", ""],
 ])("a lost agent is recognized by %s", async (_what, headers, body, expected) => {
   const server = createServer((_request, response) => response.writeHead(404, headers).end(body));

@@ -66,7 +66,7 @@ async function fetchAgentStatus(
   try {
     const url = `${clusterUrl(masterUrl)}/explain?${query}`;
     const { status, text, headers } = await fetchText(url, { deadlineMs: timeoutMs, authorization });
-    if (status === 404) return lostAgentStatus(headers["mesolite-error-code"], agentId, text);
+    if (status === 404) return lostAgentStates.get(headers["mesolite-error-code"]);
     const offers = status === 200 ? (JSON.parse(text) as OfferExplanation).frameworks[0]?.roles[0]?.agents[0] : undefined;
     return offers && { kind: "registered", offers };
   } catch {
@@ -74,19 +74,9 @@ async function fetchAgentStatus(
   }
 }
 
-/**
- * The states of an agent that the master has lost. The state is normally identified by the error code in the master's response.
- * Masters before 0.1.0 of 2026-12-29 send no code, so their error message is matched against `releasedText`.
- */
-const lostAgentStates = [
-  { kind: "unreachable", code: "agentUnreachable", releasedText: "is unreachable" },
-  { kind: "recovered", code: "agentRecovered", releasedText: "has not come back" },
-  { kind: "gone", code: "agentGone", releasedText: "was marked gone" },
-] as const;
-
-function lostAgentStatus(errorCode: unknown, agentId: string, body: string): AgentStatus | undefined {
-  const state = lostAgentStates.find(({ code, releasedText }) =>
-    errorCode === undefined ? body.startsWith(`Agent ${agentId} ${releasedText}`) : code === errorCode,
-  );
-  return state && { kind: state.kind };
-}
+/** The states of an agent that the master has lost, by the error code of its response. */
+const lostAgentStates = new Map<unknown, AgentStatus>([
+  ["agentUnreachable", { kind: "unreachable" }],
+  ["agentRecovered", { kind: "recovered" }],
+  ["agentGone", { kind: "gone" }],
+]);

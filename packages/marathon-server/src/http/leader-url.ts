@@ -49,7 +49,7 @@ export function leaderUrls({ httpPort, https }: OwnPorts): (leader: string, isEn
 /**
  * Asks the leader for its HTTPS port and returns the URL. The response to this query is not authenticated, so only the port
  * number is taken from it. The leader's certificate is still verified when a request is forwarded.
- * @param assumedPort used if the leader does not support the query (a release before 0.1.0 of 2026-12-29, or Apache Marathon);
+ * @param assumedPort used if the leader does not support the query (Apache Marathon);
  * defaults to the published port
  */
 async function queryHttpsUrl(leader: string, assumedPort: number | undefined): Promise<string> {

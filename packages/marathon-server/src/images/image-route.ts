@@ -80,7 +80,7 @@ async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQue
       maxBytes,
       maxRedirects: 0,
     });
-    if (status === 404) throw new Error("the agent is too old to inspect images; upgrade it");
+    if (status === 404) throw new Error("the agent is Apache Mesos, which cannot inspect images");
     if (status !== 200) throw new Error(`the agent responded with ${status} ${text.slice(0, 200)}`);
     return JSON.parse(text) as ImageReport;
   } catch (error) {

@@ -2,7 +2,7 @@ import type { MarathonEvent } from "@mesolite/marathon";
 import { openUrl, readResponseText } from "@mesolite/net";
 
 const timeoutMs = 3_000;
-/** How long the master holds a request while no agent is missing. Mesolite 0.4.0 responds at once. */
+/** How long the master holds a request while no agent is missing. */
 const heldMs = 20_000;
 /**
  * How long a master is not polled after it rejected the request or did not understand it. Apache Mesos ignores `view=missing`, and

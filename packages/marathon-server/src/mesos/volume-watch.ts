@@ -116,7 +116,7 @@ export class VolumeWatch {
       authorization: agentAuthorization(authorization?.(), url),
     };
     const { status, text } = await fetchText(url, options);
-    // An agent before 0.4.0 has no such endpoint.
+    // An agent of Apache Mesos has no such endpoint.
     const body = (status === 404 ? { agentId, volumes: [] } : JSON.parse(text)) as { agentId?: unknown; volumes: Listed[] };
     if (body.agentId !== agentId) throw new Error("another agent has this address now");
     this.#addresses.set(agentId, address);
@@ -149,7 +149,7 @@ export class VolumeWatch {
       authorization,
     });
     if (status !== 200 && status !== 404) return;
-    // An agent of release 0.4.0 or of Apache Mesos cannot tell, so its host name has to suffice.
+    // An agent of Apache Mesos cannot tell, so its host name has to suffice.
     const listed = status === 404 ? queries : (JSON.parse(text) as readonly HostPathQuery[]);
     const present = queries.filter((query) => listed.some((one) => one.path === query.path && one.agentId === query.agentId));
     if (!this.#isStopped) this.#parts.feed({ kind: "hostPathsChecked", agentId, present });

@@ -15,7 +15,7 @@ export async function masterTargets(
   try {
     const url = `${clusterUrl(masterUrl)}/metrics/targets?daemon=${daemons.join(",")}`;
     const { status, text } = await fetchText(url, { deadlineMs: 3_000, authorization, maxBytes: 32 * 2 ** 20 });
-    if (status === 404) throw new Error("it is Apache Mesos or an older release of Mesolite");
+    if (status === 404) throw new Error("it is Apache Mesos");
     if (status !== 200) throw new Error(`it responded with ${status} ${text.slice(0, 200)}`.trim());
     return JSON.parse(text) as readonly ScrapeTarget[];
   } catch (error) {

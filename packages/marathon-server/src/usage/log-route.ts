@@ -47,8 +47,7 @@ export function logRoute(parts: UsageRouteParts): Handler {
             return value && (value.lines ?? []).filter(isVisible);
           } catch (error) {
             if ((error as { code?: string }).code === "patternTooSlow") throw new SlowPatternError();
-            const isOlder = (error as { status?: number }).status === 404;
-            return void onGap({ reason: "unavailable", host, message: isOlder ? "its agent is too old" : errorMessage(error) });
+            return void onGap({ reason: "unavailable", host, message: errorMessage(error) });
           }
         };
         // The first record has no lines.

@@ -80,8 +80,8 @@ it("passes the source's grant to the target, polls until the end, and deletes th
 });
 
 it.each([
-  ["POST", 404, "older release", false],
-  ["PUT", 404, "older release", false],
+  ["POST", 404, "Apache Mesos", false],
+  ["PUT", 404, "Apache Mesos", false],
   ["PUT", 403, "responded with 403", false],
   ["PUT", 503, "responded with 503", true],
   ["GET", 404, "restarted during the transfer", true],

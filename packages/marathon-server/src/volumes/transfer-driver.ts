@@ -114,10 +114,7 @@ export class TransferDriver {
     const url = transferUrl(address, order.id);
     signal.throwIfAborted();
     const response = await this.#request(url, { method: "PUT", json: JSON.stringify(request), signal });
-    const isUnknown = response.status === 400 && response.text.includes("body.transfer.kind");
-    // An agent of release 0.4.0 gets the image at the launch.
-    if (isUnknown && transfer.kind === "pull") return report({ state: "done", doneBytes: 0 });
-    let status = statusOf(bodyOf(url, isUnknown ? { ...response, status: 404 } : response));
+    let status = statusOf(bodyOf(url, response));
     if (status.state === "running") running.url = url;
     const { kind } = transfer;
     const clientDeadlineMs = ["export", "import", "download"].includes(kind) ? performance.now() + clientTimeoutMs : Infinity;
@@ -200,7 +197,7 @@ function bodyOf(url: string, { status, text }: AgentResponse): string {
   if (status < 300) return text;
   const agent = `The agent at ${new URL(url).host}`;
   if (status === 404 || status === 405)
-    throw new PermanentError(`${agent} cannot transfer volumes, because it runs an older release or Apache Mesos. Upgrade it`);
+    throw new PermanentError(`${agent} cannot transfer volumes, because it runs Apache Mesos`);
   const message = `${agent} responded with ${status}: ${text.slice(0, 500).trim()}`;
   throw status >= 500 || status === 409 || status === 429 ? new Error(message) : new PermanentError(message);
 }

@@ -193,7 +193,7 @@ export const putEvacuation: { readonly write: Write; readonly preview: Preview }
 export const deleteEvacuation: Write = (turn, [agentId = ""], request) => {
   const evacuation = turn.state.evacuations.get(agentId);
   if (!evacuation) return notFound(agentId);
-  const refusal = request.isInternal ? undefined : forbiddenToEvacuate(turn.state, request);
+  const refusal = forbiddenToEvacuate(turn.state, request);
   if (refusal) return refusalResponse(refusal);
   const { drain } = evacuation;
   if (drain && drain.manualBecause === undefined && flag(request.query, "reactivate")) {

@@ -30,7 +30,6 @@ import { withOneOffDefaults } from "../runspec/job/one-off-defaults.ts";
 import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf, shownJob, enforcedJobRole, type StoredJob as Job } from "../runspec/job/run-spec.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
-import { upgradeProblem } from "../services/older-machines.ts";
 import { historyOf, marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
@@ -134,7 +133,6 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
       ) ??
       forbiddenNetwork(state, request, before && appOf(before), appOf(after)) ??
       forbiddenFramework(state, after) ??
-      unsafeDuringUpgrade(state, change.value) ??
       forbiddenSidecar(state, request, before && appOf(before), appOf(after)) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
       conflictingMount(state, request, change.value, appOf);
@@ -172,14 +170,6 @@ function conflictingMount(
   if (refusal) return refusal;
   const conflict = mountConflict(state, before && withRole(before), withRole(after));
   return conflict === undefined ? undefined : invalid([violation("/run/volumes", conflict)]);
-}
-
-/** A daemon before 0.5.0 would report success without the outputs, or stop an array at its first failure. */
-function unsafeDuringUpgrade(state: MarathonState, { before, after }: JobChange): Refusal | undefined {
-  const isNew = ({ array, run }: Job): boolean =>
-    (array ?? run.outputs ?? run.workdir ?? run.framework ?? run.restart.maxRetries ?? run.gpuModel) !== undefined;
-  const problem = isNew(after) && !(before && isNew(before)) ? upgradeProblem(state, "this job", "all") : undefined;
-  return problem === undefined ? undefined : invalid([violation("/", problem)]);
 }
 
 function parentPaths({ dependencies }: Job): readonly string[] {

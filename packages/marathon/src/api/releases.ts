@@ -50,8 +50,7 @@ interface SealedRelease {
   readonly definitions: readonly unknown[];
   readonly keep: readonly string[];
   readonly secrets: readonly SentSecret[];
-  /** Absent in the recordings of release 0.4.0. */
-  readonly projects?: Readonly<Record<string, ProjectOrigin>>;
+  readonly projects: Readonly<Record<string, ProjectOrigin>>;
   readonly steps?: ReleaseSteps;
 }
 

@@ -30,7 +30,6 @@ import { ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
-import { validateDuringUpgrade } from "../services/older-machines.ts";
 import type { Sliced } from "../slices.ts";
 import { maxRunningDeployments } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -192,13 +191,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);
   if (violations.length > 0) return err(invalid(violations));
-  const conflicts = access
-    ? [
-        ...validateDuringUpgrade(state, before, newApps(draft)),
-        ...validateLinks(state, after, diff),
-        ...(yield* validateMounts(state, after, diff)),
-      ]
-    : [];
+  const conflicts = access ? [...validateLinks(state, after, diff), ...(yield* validateMounts(state, after, diff))] : [];
   if (conflicts.length > 0) return err(invalid(groupByPath(conflicts)));
   // A rollback must not fail because of a size, so a volume keeps its size if necessary.
   const unfit = options.returnsBecause === undefined ? yield* validateResizes(state, after, diff) : [];

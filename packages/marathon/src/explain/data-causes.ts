@@ -1,6 +1,5 @@
 import type { Cause, WithoutText } from "@mesolite/api";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
-import { volumeSupportMismatches } from "../matching/match-offer.ts";
 import { type Instance, isScheduled, isUnreachable } from "../model/instance.ts";
 import { isForeignAgent } from "../model/mismatch.ts";
 import { machineOf } from "../model/volume-operation.ts";
@@ -178,9 +177,6 @@ function waitReasonOf(
   }
   if (!waitsForOffers || !isScheduled(instance)) return undefined;
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
-  // An agent that was downgraded to a version without volume support still has the volume on its disk, but does not offer it.
-  const unsupported = last ? volumeSupportMismatches(app, last.offer) : [];
-  const mismatches =
-    unsupported.length > 0 ? unsupported : (last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? []);
+  const mismatches = last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? [];
   return mismatches.length > 0 ? { why: "doesNotFit", mismatches } : { why: "notOffered" };
 }

@@ -33,16 +33,14 @@ export function mismatchText(mismatch: Mismatch): string {
     case "UnfulfilledConstraint":
       if (mismatch.needsPlatform)
         return mismatch.found === undefined
-          ? "the agent cannot load stored images or project files: it or the master runs an older release, or it has no --marathon"
+          ? "the agent cannot load stored images or project files: it is Apache Mesos, or it has no --marathon"
           : `the image is built for ${mismatch.needsPlatform.join(" and ")}, but the agent is ${mismatch.found}`;
       if (mismatch.failedPart) return `the agent's ${partNames[mismatch.failedPart]} has failed`;
       if (mismatch.needsNetwork) return "the agent is not on the cluster network";
       if (mismatch.needsDocker) return "the agent cannot run images, because it was started without Docker";
       return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
     case "NoCorrespondingReservationFound":
-      return mismatch.needsUpgrade
-        ? "the agent's version does not support persistent volumes: upgrade the agent"
-        : "the volumes of the waiting instances are on other agents";
+      return "the volumes of the waiting instances are on other agents";
     case "AgentMaintenance":
       return "isDiskFull" in mismatch ? "the agent's disk is full" : "the agent is in or near a maintenance window";
     case "InsufficientCpus":
@@ -91,13 +89,11 @@ export function fitText(change: WithoutText<FitChange>): string {
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
     case "upgradeAgent":
       if (change.needsPlatform !== undefined)
-        return `use a ${change.needsPlatform} machine with the current release, or push the image for the agent's platform`;
+        return `use a ${change.needsPlatform} machine of Mesolite, or push the image for the agent's platform`;
       if (change.failedPart)
         return `repair the ${partNames[change.failedPart]}; "mesolite cluster status" and the agent's log show the error`;
       if (change.needsNetwork) return 'add the machine with "mesolite join", or see "mesolite cluster status" if it is a member';
-      return change.needsDocker
-        ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'
-        : "upgrade the agent to a release that supports persistent volumes";
+      return 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker';
     case "freeDisk":
       return freeDiskText;
     case "label":

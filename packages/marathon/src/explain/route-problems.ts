@@ -12,21 +12,17 @@ import { endpointStateOf } from "../endpoints/endpoint-state.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { authPortOf } from "../runspec/service/exposures.ts";
 import { claimKeyOf } from "../runspec/service/service-definition.ts";
-import { maxPerRoute } from "../services/port-status.ts";
-import type { Watchers } from "../services/service-addresses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 type Problem = WithoutText<ServiceProblem>;
 
-export function routeProblems(state: MarathonState, service: ServiceDefinition, watchers: Watchers): Problem[] {
+export function routeProblems(state: MarathonState, service: ServiceDefinition): Problem[] {
   const rules = [...service.routes, ...listenersOf(service)].filter(
     (rule) => isGuarded(rule) || routeSettingNames.some((name) => rule[name]),
   );
   if (rules.length === 0) return [];
   const secrets = new Set(rules.flatMap(({ basicAuth }) => basicAuth?.secret ?? []));
   const authApps = new Map(rules.flatMap(({ forwardAuth: one }) => (one ? [[`${one.app} ${one.port}`, one] as const] : [])));
-  const { all } = watchers.proxiesOf([...new Set(rules.flatMap(({ groups }) => groups))]);
-  const hosts = all.flatMap(({ identity }) => (identity.ip === undefined ? [identity.host] : [])).slice(0, maxPerRoute);
   return [
     ...[...secrets].flatMap((secret): Problem[] => {
       if (!state.secrets.has(secret)) return [{ code: "passwordSecret", secret }];
@@ -34,7 +30,6 @@ export function routeProblems(state: MarathonState, service: ServiceDefinition, 
       return problem === undefined ? [] : [{ code: "passwordSecret", secret, problem }];
     }),
     ...[...authApps.values()].flatMap((one) => authAppProblem(state, one) ?? []),
-    ...(hosts.length > 0 ? [{ code: "olderProxy", hosts } as const] : []),
     ...rules.flatMap((rule): Problem[] => (rule.maintenance ? [{ code: "maintenance", claim: claimKeyOf(rule) }] : [])),
   ];
 }

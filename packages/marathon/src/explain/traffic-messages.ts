@@ -48,8 +48,6 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       return `nobody can log in, because the secret ${problem.secret} of basicAuth ${problem.problem === undefined ? "does not exist" : `is unusable (${problem.problem})`}: store USER:PASSWORD lines with "mesolite secret set ${problem.secret}"`;
     case "authApp":
       return `requests get status 503, because the app ${problem.app} of forwardAuth ${authAppTexts[problem.reason]}`;
-    case "olderProxy":
-      return `the proxy on ${problem.hosts.join(", ")} is of an older release, which does not serve restricted routes and ignores the other settings: upgrade it`;
     case "ignoredLabel":
       return labelIssueText(problem);
     case "noHostPort":
@@ -71,7 +69,6 @@ function closedPortText({ listen, port, reason }: WithoutText<Extract<ServicePro
     limit: "the proxy has reached its limit of ports or open files: publish a smaller range",
     firewall: `the machine's firewall blocks it: allow it there, for example with "sudo ufw allow ${ufwRule}"`,
     failed: "the proxy cannot listen on it: see the log of the proxy",
-    olderProxy: "the proxy is of an older release: upgrade the machine",
     pending: 'the proxy has not confirmed it yet: check again with "mesolite services"',
   }[reason];
 }

@@ -56,7 +56,7 @@ export function diagnoseTraffic(
     closedPorts(service, revision, watchers),
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
-    routeProblems(state, service, watchers),
+    routeProblems(state, service),
     certificateProblems(state, service),
     onNetwork ? [] : unmappedPorts(app, service),
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),

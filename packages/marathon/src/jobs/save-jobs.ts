@@ -2,7 +2,6 @@
 import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
 import type { JobHistory } from "../model/job-history.ts";
 import type { ActiveRun } from "../model/job-run.ts";
-import { jobRecord } from "../runspec/job/job-record.ts";
 import type { StoredJob } from "../runspec/job/run-spec.ts";
 import type { JobMarks } from "../state/job-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
@@ -13,7 +12,7 @@ export function saveJob(turn: Turn, job: StoredJob): void {
   turn.state.jobs.jobs.set(job.id, job);
   turn.state.jobs.bySecret.set(job);
   turn.state.jobs.byVolume.set(job, turn.state.config);
-  turn.persist(storeKeys.job(job.id), jobRecord(job));
+  turn.persist(storeKeys.job(job.id), job);
 }
 
 export function saveMarks(turn: Turn, marks: JobMarks): void {
@@ -33,7 +32,7 @@ export function saveHistory(turn: Turn, history: JobHistory): void {
 export function saveRun(turn: Turn, active: ActiveRun): void {
   turn.state.jobs.runs.set(active);
   turn.touchedApps.add(active.spec.id);
-  turn.persist(storeKeys.jobRun(active.spec.id), { ...active.run, job: jobRecord(active.run.job) });
+  turn.persist(storeKeys.jobRun(active.spec.id), active.run);
 }
 
 /** Removes a run. Any remaining instance is cleaned up like that of a deleted app. */

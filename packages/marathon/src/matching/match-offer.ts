@@ -1,13 +1,5 @@
 import { type Random, must, type UploadSource } from "@mesolite/base";
-import {
-  fromMillis,
-  fullDiskAttribute,
-  hasMarker,
-  noImagesAttribute,
-  noVolumesAttribute,
-  toMillis,
-  failedPartAttributes,
-} from "@mesolite/resources";
+import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, toMillis, failedPartAttributes } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import { hasLiveTask } from "../model/instance.ts";
@@ -131,7 +123,6 @@ export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedI
     ...networkMismatches(context.config, app, offer.url?.address.ip),
     ...platformMismatches(context.config, app, offer),
     ...failedPartMismatches(app, offer),
-    ...volumeSupportMismatches(app, offer),
     ...maintenance(offer, context),
     ...(hasMarker(offer, fullDiskAttribute) ? [{ reason: "AgentMaintenance", isDiskFull: true } as const] : []),
   ];
@@ -147,12 +138,6 @@ function failedPartMismatches(app: App, offer: Offer): Mismatch[] {
       found: "failed",
       failedPart,
     }));
-}
-
-export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {
-  return hasMarker(offer, noVolumesAttribute) && (isResident(app) || hasNamedVolumes(app))
-    ? [{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }]
-    : [];
 }
 
 export function portShortage({ wanted, available, missing }: Extract<PortMatch, { ok: false }>): Mismatch {

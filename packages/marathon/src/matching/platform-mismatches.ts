@@ -9,7 +9,7 @@ import { storedImagesOf } from "../runspec/stored-images.ts";
 
 type Agent = Pick<Offer, "attributes">;
 
-/** Returns undefined if the agent cannot load stored images, or if the master is too old to say so. */
+/** Returns undefined if the agent cannot load stored images, or if the master is Apache Mesos. */
 export function platformOf({ attributes }: Agent): string | undefined {
   return attributes?.findLast(({ name }) => name === platformAttributeName)?.text?.value;
 }

@@ -4,7 +4,6 @@ import {
   fromMillis,
   fullDiskAttribute,
   noImagesAttribute,
-  noVolumesAttribute,
   platformAttributeName,
   toMillis,
   failedPartAttributes,
@@ -30,7 +29,7 @@ interface Case {
  * The mismatches for which a change can be suggested. `ForeignRoles` needs no suggestion of its own: it always comes with
  * resource shortages, and disappears when those are fixed. Nothing can be suggested for persistent data that is on another agent.
  */
-type FitMismatch = Exclude<Mismatch, ForeignRoles>;
+type FitMismatch = Exclude<Mismatch, { reason: "NoCorrespondingReservationFound" } | ForeignRoles>;
 
 /**
  * The maximum number of passes in the search for changes. A few are enough: each pass fixes all known mismatches, and new
@@ -119,8 +118,6 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
       if (mismatch.failedPart) return { kind: "upgradeAgent", failedPart: mismatch.failedPart };
       if (mismatch.needsNetwork) return { kind: "upgradeAgent", needsNetwork: true };
       return mismatch.needsDocker ? { kind: "upgradeAgent", needsDocker: true } : relaxConstraint(app, offer, mismatch, placed);
-    case "NoCorrespondingReservationFound":
-      return { kind: "upgradeAgent" };
     case "AgentMaintenance":
       if ("isDiskFull" in mismatch) return { kind: "freeDisk" };
       return { kind: "maintenance", startMs: mismatch.startMs, endMs: endOf(offer) };
@@ -225,7 +222,7 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
       }
       if (change.failedPart) return { app, offer: withoutAttribute(offer, failedPartAttributes[change.failedPart]) };
       if (change.needsNetwork) return { app, offer: { ...offer, url: undefined } };
-      return { app, offer: withoutAttribute(offer, change.needsDocker ? noImagesAttribute : noVolumesAttribute) };
+      return { app, offer: withoutAttribute(offer, noImagesAttribute) };
     case "freeDisk":
       return { app, offer: withoutAttribute(offer, fullDiskAttribute) };
     case "label":

@@ -14,7 +14,7 @@ export function isForeignRoles(mismatch: Mismatch): mismatch is ForeignRoles {
 
 /** Whether the offer does not match because the volumes of all waiting instances are on other agents. */
 export function isForeignAgent(mismatch: Mismatch): boolean {
-  return mismatch.reason === "NoCorrespondingReservationFound" && !mismatch.needsUpgrade;
+  return mismatch.reason === "NoCorrespondingReservationFound";
 }
 
 export function isShortage(mismatch: Mismatch): boolean {

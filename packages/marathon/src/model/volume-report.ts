@@ -25,11 +25,8 @@ export interface VolumeReport {
   readonly diskProblem?: string | undefined;
 }
 
-/** An agent's comparison of a new upload with a volume. `unsupported`: the agent runs 0.4.0. */
-export type UploadCheck =
-  | ({ readonly kind: "compared" } & UploadLosses)
-  | { readonly kind: "unsupported" }
-  | { readonly kind: "failed"; readonly reason: string };
+/** An agent's comparison of a new upload with a volume. */
+export type UploadCheck = ({ readonly kind: "compared" } & UploadLosses) | { readonly kind: "failed"; readonly reason: string };
 
 export type UploadChecks = Readonly<Record<string, UploadCheck>>;
 

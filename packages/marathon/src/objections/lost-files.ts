@@ -15,10 +15,6 @@ export const lostFiles: Rule = function* ({ state, update, uploadChecks }) {
 function objectionsOf({ app: { id, container }, containerPath, record }: UploadChange, check: UploadCheck): readonly Objection[] {
   const source = container?.volumes.find((one) => one.containerPath === containerPath)?.files?.source ?? containerPath;
   const agent = `the agent on ${record.agent.host}`;
-  if (check.kind === "unsupported") {
-    const text = `${id}: ${agent} is too old to compare ${source} with its volume, and deletes the files that the upload lacks. Upgrade the agent, or use --accept-data-loss.`;
-    return [{ code: "filesUnchecked", id, text, consent: "dataLoss" }];
-  }
   if (check.kind === "failed") {
     const text = `${id}: ${agent} has not compared ${source} with its volume: ${check.reason}. Try again, or use --force; the new version then fails to start if it would destroy files.`;
     return [{ code: "filesUnchecked", id, text, consent: "downtime" }];

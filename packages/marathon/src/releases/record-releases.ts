@@ -25,7 +25,7 @@ export interface ReleaseOptions extends UpdateOptions {
   readonly secretsOf?: (appId: string) => readonly string[];
   readonly revisionOf?: ((groupId: string) => Release["revision"]) | undefined;
   readonly restores?: KeptRelease;
-  /** The update is the second step of the newest release, so a rollback undoes both. A CLI of release 0.4.0 sends it. */
+  /** The update is the second step of the newest release, so a rollback undoes both. */
   readonly continues?: boolean;
 }
 

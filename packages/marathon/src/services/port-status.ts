@@ -12,7 +12,7 @@ import {
 } from "@mesolite/api";
 import type { Watcher } from "../state/service-state.ts";
 
-type Reason = PortFailure["reason"] | "reserved" | "olderProxy" | "pending";
+type Reason = PortFailure["reason"] | "reserved" | "pending";
 
 export interface PortStatus {
   /** The hosts or addresses at which the listener is open. */
@@ -57,7 +57,7 @@ export function portStatusAt(proxies: readonly Watcher[]): PortStatusOf {
       const unavailable = isReserved ? unavailablePortIn(identity, listener) : undefined;
       if (unavailable !== undefined) return { reason: "reserved", port: unavailable };
       if (identity.ip === undefined)
-        return isPlainPort(listener) && port !== identity.httpsPort ? undefined : { reason: "olderProxy", port };
+        return isPlainPort(listener) && port !== identity.httpsPort ? undefined : { reason: "pending", port };
       if (!ports || proxy.revision < revision) return { reason: "pending", port };
       const isTruncated = ports.failures.length >= watchProtocol.maxPortFailures;
       return reported.get(proxy)?.get(listen) ?? (isTruncated ? { reason: "failed", port } : undefined);

@@ -35,7 +35,7 @@ export function restrictedPortLabels(state: MarathonState, launched: App, hostPo
   return ports.length > 0 ? { [restrictedPortsLabel]: ports.join(" ") } : undefined;
 }
 
-/** A proxy before 0.4.0 keeps a guarded route without instances, so that a broader route does not serve its requests either. */
+/** A watcher that ignores access rules keeps a guarded route without instances, so that a broader route does not serve its requests either. */
 export function withGuardedPorts(service: ServiceDefinition): ServiceDefinition {
   const { routes, listeners, extendedListeners } = service;
   if (!routes.some(isGuarded) && !listeners.some(isGuarded) && !extendedListeners?.some(isGuarded)) return service;

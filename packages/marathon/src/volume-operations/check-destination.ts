@@ -92,7 +92,7 @@ export function newerCopyProblem(state: MarathonState, { kind, request, sets }: 
 }
 
 export function unfitText(mismatch: Mismatch): string {
-  if ("needsPlatform" in mismatch) return "it has another architecture than the stored image, or an older release";
+  if ("needsPlatform" in mismatch) return "it has another architecture than the stored image, or cannot load it";
   if (mismatch.reason === "UnfulfilledConstraint")
     return mismatch.needsNetwork
       ? "it is not on the cluster network"

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { fullDiskAttribute, hasMarker, noVolumesAttribute } from "@mesolite/resources";
+import { fullDiskAttribute, hasMarker } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import { matchDisks } from "../matching/disk-match.ts";
 import { agentMismatches, type Match, matchOffer } from "../matching/match-offer.ts";
@@ -38,7 +38,6 @@ export function fitOffer(
   record: VolumeOperationRecord,
   offer: Offer,
 ): Result<Fit, readonly Mismatch[]> {
-  if (hasMarker(offer, noVolumesAttribute)) return err([{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }]);
   if (hasMarker(offer, fullDiskAttribute)) return err([{ reason: "AgentMaintenance", isDiskFull: true }]);
   const pool = new OfferPool(offer);
   const disks = new Map(record.sets.map((set) => [set, [] as Resource[]]));

@@ -7,7 +7,6 @@ import type { Refusal } from "../refusal.ts";
 import { staysWithHostData } from "../runspec/app/host-data.ts";
 import { absoluteId, checkAppId, parentId, segmentsOf } from "../runspec/path-id.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
-import { upgradeProblem } from "../services/older-machines.ts";
 import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { connectedVolumes } from "../state/volume-users.ts";
@@ -70,8 +69,6 @@ export function planVolumeOperations(
   const context: SourceContext = { state, request, canRead, original: originalOf(state, request, canRead) };
   const target = targetOf(context, caller);
   if (!target.ok) return target;
-  const unsafe = kind === "move" && !replaces ? upgradeProblem(state, "A move", "masters") : undefined;
-  if (unsafe !== undefined) return conflict(unsafe);
   const groups = groupsOf(context, target.value, denial);
   if (!groups.ok) return groups;
   const to = request.to === undefined ? undefined : findAgent(state, request.to);

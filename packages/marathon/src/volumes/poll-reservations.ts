@@ -4,7 +4,6 @@
  * have reservations. Polling has a second use. If a cleanup is pending on an absent agent, a poll shows when the agent is back,
  * and Marathon does not have to request offers in the meantime.
  */
-import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
 import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "../instances/volume-records.ts";
 import type { AgentReservations } from "../messages.ts";
 import { type AgentInfo, hasLiveTask, isUnreachable } from "../model/instance.ts";
@@ -66,11 +65,7 @@ function compareReservations(turn: Turn, agents: readonly AgentReservations[]): 
       if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
     }
   }
-  // Treat an agent as absent if it was downgraded to a version without volume support. Such an agent lists no volumes, although it
-  // still has their data.
-  const activeAgents = new Set(
-    agents.flatMap(({ agent, isActive }) => (isActive && !hasMarker(agent, noVolumesAttribute) ? agent.agentId : [])),
-  );
+  const activeAgents = new Set(agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : [])));
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);
   findMissing(turn, listed, activeAgents, holders);

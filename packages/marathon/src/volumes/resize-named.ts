@@ -17,9 +17,7 @@ import { log, type Turn, type ReadContext } from "../turn.ts";
 import { resizeOperations } from "./reserve-operations.ts";
 import { sizeAtLaunch } from "./volume-sizes.ts";
 
-/**
- * The master rejects the operation until the executors of the stopped tasks have exited. A master before 0.4.0 always rejects it.
- */
+/** The master rejects the operation until the executors of the stopped tasks have exited. */
 const retryWindowMs = 15_000;
 /** Retries get an offer every few seconds. If the first one after the window is later than this, the agent or the master was away. */
 const absenceMs = retryWindowMs + 6_000;

@@ -41,8 +41,7 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
   framework.metrics.offersAccepted += offers.length;
   for (const offer of offers) takeOffer(turn, offer);
   const resources = sumResources(offers.map((offer) => offer.resources));
-  const offered = turn.state.flags.revision === undefined ? {} : { offered: resources };
-  return applyAccept(turn, framework, { ...begun, ...offered, first: bundle.value.first }, resources);
+  return applyAccept(turn, framework, { ...begun, offered: resources, first: bundle.value.first }, resources);
 }
 
 /** Offers that one ACCEPT may combine: they share one agent and one role. Never empty. */

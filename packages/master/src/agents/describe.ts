@@ -12,7 +12,6 @@ import { reservePermission } from "../permissions/operations.ts";
 import { type Permission, permissionProblem } from "../permissions/permission.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
-import { mayBeFirstRelease } from "../state/volume-support.ts";
 
 /** The agent fields common to RegisterSlaveMessage and ReregisterSlaveMessage. */
 export interface AgentClaim {
@@ -37,7 +36,6 @@ export type AgentDescription = Pick<
   | "possible"
   | "resourceVersion"
   | "listsOperations"
-  | "mayIgnoreVolumes"
   | "cannotRunImages"
   | "imagePlatform"
   | "confinesExecutors"
@@ -78,8 +76,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
     listsOperations: claim.operations && true,
     ...(claim.resource_version_uuid ? { resourceVersion: claim.resource_version_uuid.value } : {}),
   };
-  const mayIgnoreVolumes = state.flags.revision !== undefined && mayBeFirstRelease(description);
-  return ok({ ...description, mayIgnoreVolumes: mayIgnoreVolumes || undefined });
+  return ok(description);
 }
 
 /** An agent with static reservations also needs permission to reserve for those roles, unless it was adopted with them. */

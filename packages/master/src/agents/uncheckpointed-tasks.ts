@@ -70,10 +70,6 @@ export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]):
   return tasks.map((task) => (isUncheckpointed(state, task.frameworkId) ? stepTask(task, { kind: "killRequested" }) : task));
 }
 
-/**
- * Whether a framework runs without checkpointing. The first two Mesolite releases treated every framework as using checkpointing,
- * so the result is always false during the replay of a recording from those releases.
- */
-export function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
-  return flags.revision !== undefined && frameworks.get(frameworkId)?.info.checkpoint !== true;
+export function isUncheckpointed({ frameworks }: MasterState, frameworkId: string): boolean {
+  return frameworks.get(frameworkId)?.info.checkpoint !== true;
 }

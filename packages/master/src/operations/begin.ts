@@ -44,7 +44,6 @@ export function sendOperation(turn: Turn, agent: AgentRecord, { framework_id, in
   });
 }
 
-function newUuid({ random, state }: Turn): Uint8Array {
-  const bytes = Uint8Array.from({ length: 16 }, () => random.int(256));
-  return state.flags.revision === undefined ? bytes : toVersion4Uuid(bytes);
+function newUuid({ random }: Turn): Uint8Array {
+  return toVersion4Uuid(Uint8Array.from({ length: 16 }, () => random.int(256)));
 }

@@ -2,7 +2,6 @@ import { hexText, sameBytes } from "@mesolite/base";
 import { type internal, isOperationOver, type Operation, type OperationStatus } from "@mesolite/wire";
 import { countTerminalOperation, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
 import { requestReregistration } from "../agents/ping.ts";
-import { confirmVolumeSupport, isProbeResponse } from "../agents/volume-probe.ts";
 import { sendEvent } from "../outbox/scheduler-events.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
@@ -15,10 +14,6 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   const agentId = turn.state.agentsByPid.get(from);
   const { status, operation_uuid } = body;
   if (agentId === undefined) return count(turn, "invalid_operation_status_updates");
-  if (isProbeResponse(operation_uuid)) {
-    count(turn, "valid_operation_status_updates");
-    return confirmVolumeSupport(turn, agentId);
-  }
   // An update without an operation UUID is the response to a framework's own reconciliation request.
   if (!operation_uuid) return forwardStatus(turn, body.framework_id?.value, status);
   const key = hexText(operation_uuid.value);

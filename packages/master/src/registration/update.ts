@@ -15,7 +15,6 @@ import { latestVersion, patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { excessProblem } from "../agents/describe.ts";
 import { syncAgent } from "../agents/sync.ts";
-import { probeVolumeSupport } from "../agents/volume-probe.ts";
 import { rescindOffer } from "../offers/recover-offers.ts";
 import { supportsOperations } from "../operations/convert.ts";
 import { reconcileMissingOperations } from "../operations/report.ts";
@@ -31,23 +30,19 @@ export function updateAgent(turn: Turn, from: string, message: internal.UpdateSl
   const id = message.agent_id.value;
   const agent = turn.state.agents.get(id);
   if (!agent) return log(turn, "warn", `Ignoring an update from agent ${id}: the agent is not registered`);
-  const isOldRecording = turn.state.flags.revision === undefined;
   const hasEstimate = message.update_oversubscribed_resources ?? message.oversubscribed_resources !== undefined;
   // A periodic estimate says nothing about operations.
-  if (!hasEstimate || message.operations || message.resource_version_uuid || isOldRecording) {
+  if (!hasEstimate || message.operations || message.resource_version_uuid) {
     const resourceVersion = latestVersion(agent, message.resource_version_uuid?.value);
     if (resourceVersion) patchAgent(turn, id, { resourceVersion });
     if (supportsOperations(agent)) reconcileMissingOperations(turn, agent, message);
-    probeVolumeSupport(turn, agent);
   }
   if (!hasEstimate) return;
   const reported = revocable(message.oversubscribed_resources ?? []);
   if (reported.length === 0 && revocable(agent.total).length === 0) return;
-  const problem =
-    excessProblem([...nonRevocable(agent.total), ...reported]) ??
-    (isOldRecording ? undefined : estimateProblem(agent, from, reported));
+  const problem = excessProblem([...nonRevocable(agent.total), ...reported]) ?? estimateProblem(agent, from, reported);
   if (problem !== undefined) return log(turn, "warn", `Ignoring an update from agent ${id}: ${problem}`);
-  applyEstimate(turn, agent, toPostRefinement(reported), isOldRecording);
+  applyEstimate(turn, agent, toPostRefinement(reported));
 }
 
 function estimateProblem({ pid, total }: AgentRecord, from: string, reported: readonly Resource[]): string | undefined {
@@ -67,15 +62,15 @@ function estimateProblem({ pid, total }: AgentRecord, from: string, reported: re
  * Replaces the agent's revocable resources. The estimate includes resources that tasks already use, and may be less than those. The
  * master then offers none, and leaves evictions to the agent. Offers are rescinded only if they no longer fit.
  */
-function applyEstimate(turn: Turn, agent: AgentRecord, estimate: readonly Resource[], rescindsAll: boolean): void {
+function applyEstimate(turn: Turn, agent: AgentRecord, estimate: readonly Resource[]): void {
   const total = addResources(nonRevocable(agent.total), estimate);
-  if (!rescindsAll && resourcesEqual(total, agent.total)) return;
+  if (resourcesEqual(total, agent.total)) return;
   const fits = (): boolean => {
     const { used, offered } = turn.state.agents.get(agent.id) ?? agent;
     return containsResources(total, addResources(unallocate(revocable(used)), unallocate(revocable(offered))));
   };
   for (const offer of offersOnAgent(turn, agent.id))
-    if (revocable(offer.resources).length > 0 && (rescindsAll || !fits())) rescindOffer(turn, offer);
+    if (revocable(offer.resources).length > 0 && !fits()) rescindOffer(turn, offer);
   patchAgent(turn, agent.id, { total });
   syncAgent(turn, agent.id);
 }

@@ -30,7 +30,7 @@ const maxAwaited = 10_000;
 export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
   const { state } = turn;
   const stored = recovered.get(keys.migration);
-  if (state.flags.revision === undefined || (recovered.has(keys.master) && !stored)) return;
+  if (recovered.has(keys.master) && !stored) return;
   const masterIds = [...(stored ? decodeUtf8(stored).split("\n") : []), state.masterInfo.id].slice(-maxMasterIds);
   state.migration = { masterIds, awaited: new Map() };
   persist(turn, { key: keys.migration, value: encodeUtf8(masterIds.join("\n")) });

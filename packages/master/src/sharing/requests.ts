@@ -28,7 +28,6 @@ export const reviewIntervalMs = 1_000;
 /** Handles REQUEST, which replaces the framework's earlier requests. Invalid entries are ignored, since the call has no response. */
 export function setRequests(turn: Turn, framework: FrameworkRecord, given: readonly Request[]): void {
   count(turn, "messages_resource_request");
-  if (turn.state.flags.revision === undefined) return;
   const demand = demandOf(turn, framework);
   const before = new Map(demand.requests.map((request) => [request.key, request]));
   const countsBefore = new Map(demand.requests.map((request) => [request, request.count]));

@@ -18,10 +18,7 @@ export interface Accept {
   readonly first?: OfferRecord;
   /** See {@link AcceptedOffers}; absent before the first slice. */
   readonly shared?: readonly Resource[];
-  /**
-   * The total resources of the offers before any operation was applied. Absent if the offers are invalid. Also absent in
-   * recordings from the first two Mesolite releases.
-   */
+  /** The total resources of the offers before any operation was applied. Absent if the offers are invalid. */
   readonly offered?: readonly Resource[];
   /**
    * Whether an earlier slice left unused resources for the next slice. If this is set and no resources remain when the next slice

@@ -4,24 +4,19 @@ import {
   hasMarker,
   lowMemoryAttribute,
   noImagesAttribute,
-  noVolumesAttribute,
   platformAttributeName,
   failedPartAttributes,
 } from "@mesolite/resources";
 import type { AgentInfo, Attribute, Offer } from "@mesolite/wire";
 import type { AgentRecord } from "./agent.ts";
 
-type Marked = Pick<
-  AgentRecord,
-  "info" | "mayIgnoreVolumes" | "isDiskFull" | "isShortOfMemory" | "cannotRunImages" | "imagePlatform"
->;
+type Marked = Pick<AgentRecord, "info" | "isDiskFull" | "isShortOfMemory" | "cannotRunImages" | "imagePlatform">;
 
 function markersOf(
-  { mayIgnoreVolumes, isDiskFull, isShortOfMemory, cannotRunImages, imagePlatform }: Marked,
+  { isDiskFull, isShortOfMemory, cannotRunImages, imagePlatform }: Marked,
   isImageAware: boolean,
 ): readonly Attribute[] {
   return [
-    ...(mayIgnoreVolumes ? [noVolumesAttribute] : []),
     ...(isDiskFull ? [fullDiskAttribute] : []),
     ...(isShortOfMemory ? [lowMemoryAttribute] : []),
     ...(cannotRunImages && isImageAware ? [noImagesAttribute] : []),
@@ -39,7 +34,7 @@ export function advertisedInfo(agent: Marked, { isImageAware = true } = {}): Age
 
 /** Returns whether an offer has a marker that its agent no longer has. */
 export function hasStaleMarker(offer: Offer, agent: Marked): boolean {
-  return [noVolumesAttribute, fullDiskAttribute, noImagesAttribute, ...Object.values(failedPartAttributes)].some(
+  return [fullDiskAttribute, noImagesAttribute, ...Object.values(failedPartAttributes)].some(
     (marker) => hasMarker(offer, marker) && !hasMarker(advertisedInfo(agent), marker),
   );
 }

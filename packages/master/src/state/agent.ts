@@ -76,11 +76,6 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly unavailability?: Unavailability;
   /** Whether the agent lists its operations in every registration. Mesos agents do so later, in UpdateSlaveMessage. */
   readonly listsOperations?: true | undefined;
-  /**
-   * Set if the agent may be running the first Mesolite release, which ignores reservations and volumes. The master rejects both
-   * on such an agent. Recomputed on each registration.
-   */
-  readonly mayIgnoreVolumes?: true | undefined;
   /** Whether the agent's disk is full, according to its last ping response. */
   readonly isDiskFull?: true | undefined;
   /** Whether the machine has little available memory, according to the same response. */

@@ -62,11 +62,6 @@ export interface MasterFlags extends CoreFlagValues<typeof masterCoreFlags> {
    * cluster split its work into slices. By default a slice takes a few milliseconds.
    */
   readonly mostPerSlice?: number;
-  /**
-   * The revision of the master's behavior (not a command-line flag). It is absent only during the replay of a recording from the
-   * first two Mesolite releases. The master then behaves as those releases did, so that the replay reaches the recorded state.
-   */
-  readonly revision: 1 | undefined;
 }
 
 /**
@@ -99,7 +94,6 @@ export const defaultMasterFlags: MasterFlags = {
   offerConstraintsMaxProgramSize: 100,
   allocatorAgentRecoveryFactor: 0.8,
   allocatorRecoveryTimeoutMs: 600_000,
-  revision: 1,
 };
 
 /** Whether --roles accepts the role. The default role is always accepted, and so is every role if the flag is not set. */

@@ -98,9 +98,8 @@ export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknow
     (!agent && "the agent is not registered") ||
     (!agent?.connected && "the agent is disconnected") ||
     (task && task.agentId === agent_id.value && !task.forwardedUuid && "no status update has been sent for the task yet") ||
-    // Do not forward an invalid UUID, because a Mesos agent would abort. The exception is a UUID that the agent itself sent:
-    // agents of Mesolite before 0.1.0 of 2026-12-29 may send invalid UUIDs and need them acknowledged.
-    (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "the UUID is not valid");
+    // Do not forward an invalid UUID, because a Mesos agent would abort.
+    (!isValidUuid(uuid) && "the UUID is not valid");
   if (!agent || ignored) {
     count(turn, "invalid_status_update_acknowledgements");
     return log(turn, "warn", `Ignoring the acknowledgement from framework ${framework.id} for task ${task_id.value}: ${ignored}`);

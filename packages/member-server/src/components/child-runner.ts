@@ -162,8 +162,7 @@ class Child {
     await this.#supervised;
     clearTimeout(timer);
     this.#output.close();
-    // After a rollback, a member daemon before 0.4.0 needs the file to stop the process.
-    if (!isRetired(this.#layout, this.#name)) rmSync(this.#layout.pidFile(this.#name), { force: true });
+    rmSync(this.#layout.pidFile(this.#name), { force: true });
   }
 
   async #supervise(): Promise<void> {

@@ -8,7 +8,7 @@ import type { ProcessSpec } from "./process-spec.ts";
 
 type Command = Pick<ProcessSpec, "command" | "args">;
 
-/** A daemon before 0.4.0 stops on either signal. Before version 244, systemd sends SIGINT for a restart too. */
+/** Before version 244, systemd sends SIGINT for a restart too. */
 export const handoverSettings: readonly string[] = ["KillMode=process", "KillSignal=SIGINT", "RestartKillSignal=SIGTERM"];
 
 /** `$0` is the unit. Reading from the pipe ends when the daemon writes its request or exits. */

@@ -34,7 +34,7 @@ export async function requireOtherCopies(
       onlyCopies = replicas.find(({ address }) => address === hostAndPort(ip, ports.marathon))?.onlyCopies ?? 0;
       if (onlyCopies === 0) return;
     } catch (error) {
-      // The store is disabled, or the leader is a release before 0.4.0.
+      // The store is disabled.
       if (error instanceof ClientError && !error.isTransient) return;
     }
     await sleep(500, undefined, { signal }).catch(() => undefined);

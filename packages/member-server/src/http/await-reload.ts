@@ -14,9 +14,7 @@ export async function awaitReload({ replica: { view }, machines }: MasterContext
   const signal = AbortSignal.timeout(timeoutMs);
   const awaitFiles = async (master: Machine): Promise<void> => {
     const client = machines.clientOf(master);
-    // A release before 0.4.0 does not report the revision.
-    while (((await client.machine({ signal })).writtenRevision ?? Infinity) < view.revision)
-      await sleep(pollIntervalMs, undefined, { signal });
+    while ((await client.machine({ signal })).writtenRevision < view.revision) await sleep(pollIntervalMs, undefined, { signal });
   };
   await Promise.allSettled(memberMasters(view).map(awaitFiles));
   await sleep(reloadMs);

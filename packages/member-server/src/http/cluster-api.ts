@@ -24,7 +24,7 @@ import { type BoundRoutes, type Caller, resolveRoutes } from "./route.ts";
 const realm = "Mesosphere";
 const unauthenticated = "The cluster API requires a valid user name and password. Run `mesolite login`";
 const maxBodyBytes = 64 * 1024;
-const anonymous: Caller = { principal: "", role: "viewer", groups: [] };
+const anonymous: Caller = { principal: "", role: "viewer", groups: [], teams: [] };
 
 /** The HTTP app of the member daemon. Every error response is `{ code, message }`. */
 export class ClusterApi {

@@ -158,7 +158,7 @@ async function view(request: HttpRequest, context: MachineRoutesContext): Promis
   const zookeeperId = Number(request.query.get("zookeeperId")) || undefined;
   const find = (): MachineRecord => {
     const machine = store.current.machines.find((one) => one.id === id);
-    // A daemon before 0.4.0 does not send its settings, and stops only if it is told that it was removed.
+    // `mesolite join` sends only the ID.
     const claim = ip === null ? { id, ip: "", ...machine } : { id, ip, zookeeperId };
     const standing = reportedStanding(store.current, claim, after);
     if (standing === "listed" && machine) return machine;

@@ -33,7 +33,6 @@ import { certificateSha256, expiryMs, maxCaLinks } from "../machine/certificates
 import { pastAndCurrentCas, trustedCas } from "../machine/key-generations.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import { type SettingsContext, settingsWarnings, surveySettings } from "../settings/survey-settings.ts";
-import { lacksRoute } from "../masters/machine-link.ts";
 import { adoptionWarnings } from "./adoption-routes.ts";
 import { artifactWarnings } from "./artifact-copies.ts";
 import { booleanParameter, type Routes } from "./route.ts";
@@ -90,8 +89,8 @@ async function checkContainersAt(machine: ClusterClient): Promise<ContainerCheck
     const signal = AbortSignal.timeout(containerCheckTimeoutMs);
     const checked = validate(containerCheckSchema, await machine.call("POST /machine/container-check", { signal }));
     return checked.ok ? checked.value : skipped(`the machine's response is invalid: ${checked.error}`);
-  } catch (error) {
-    return skipped(lacksRoute(error) ? "the machine runs an older version of Mesolite" : "the machine does not respond");
+  } catch {
+    return skipped("the machine does not respond");
   }
 }
 

@@ -55,14 +55,7 @@ export function peersDigest({ network }: MachineView): string | undefined {
   return network && digests.get(network.peers);
 }
 
-/** Whether the view is from a master of this release. An upgrade of the masters adds fields without changing the revision. */
-export function isCompleteView({ revision, network }: MachineView): boolean {
-  return network?.revision === revision;
-}
-
-/** A master before 0.4.0 sends no network. The machine then keeps the one that it has, without the removed machines. */
-export function withKnownNetwork(view: MachineView, { network }: MachineView): MachineView {
-  if (view.network || !network) return view;
-  const listed = view.addresses && new Set(view.addresses);
-  return { ...view, network: { ...network, peers: network.peers.filter(({ ip }) => listed?.has(ip) ?? true) } };
+/** A stored view may be from a release without these fields. The masters then have them at the same revision. */
+export function isCompleteView({ addresses, settings, network }: MachineView): boolean {
+  return addresses !== undefined && settings !== undefined && network !== undefined;
 }

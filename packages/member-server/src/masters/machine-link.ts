@@ -1,5 +1,5 @@
 import { type Machine, type MachineReport, machineReportSchema, type SettingsReport, settingsReportSchema } from "@mesolite/api";
-import { ClientError, ClusterClient, type Transport } from "@mesolite/client";
+import { ClusterClient, type Transport } from "@mesolite/client";
 import { machinePrincipal, machineUrl, validate } from "@mesolite/membership";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
@@ -55,15 +55,15 @@ export class MachineLink {
     return observations;
   }
 
-  /** Never rejects. `outdated`: the machine runs a release without settings. */
-  async settingsOf(machine: Machine): Promise<SettingsReport | "missing" | "outdated"> {
+  /** Never rejects. */
+  async settingsOf(machine: Machine): Promise<SettingsReport | "missing"> {
     try {
       if (this.own && machine.id === this.#context.config.id) return this.own.settings();
       const signal = AbortSignal.timeout(reportTimeoutMs);
       const report = validate(settingsReportSchema, await this.clientOf(machine).call("GET /machine/settings", { signal }));
       return report.ok ? report.value : "missing";
-    } catch (error) {
-      return lacksRoute(error) ? "outdated" : "missing";
+    } catch {
+      return "missing";
     }
   }
 
@@ -109,9 +109,4 @@ export class MachineLink {
     const { nowMs } = report.value;
     return { report: report.value, skewMs: nowMs < sentMs ? nowMs - sentMs : Math.max(0, nowMs - Date.now()) };
   }
-}
-
-/** Whether a request has failed because the machine runs a release before 0.4.0. */
-export function lacksRoute(error: unknown): boolean {
-  return error instanceof ClientError && (error.code === "routeNotFound" || error.code === "notMaster");
 }

@@ -49,11 +49,6 @@ async function plan(context: MasterContext, ignoresFrameworks: boolean): Promise
     context.machines.survey(state.machines),
     ignoresFrameworks ? [] : otherFrameworks(context).catch(() => []),
   ]);
-  const old = state.machines.filter(({ id }) => observations.has(id) && observations.get(id)?.report.keysRevision === undefined);
-  if (old.length > 0) {
-    const names = old.map(({ name }) => name).join(", ");
-    throw new ClusterError("versionTooOld", `Mesolite on ${names} is too old to change its keys. Upgrade the cluster first`);
-  }
   const missingIds = new Set(state.machines.flatMap(({ id }) => (observations.has(id) ? [] : [id])));
   return rotationNotes(state, {
     missingIds,

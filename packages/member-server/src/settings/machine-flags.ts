@@ -21,7 +21,7 @@ export type Flags = MachineConfig["flags"];
 export const noSettings: MachineSettings = { values: {}, overrides: {} };
 
 const settingsFileSchema = object({
-  /** The latest settings. A master before 0.4.0 sends none, which must not remove them. */
+  /** The latest settings. */
   wanted: machineSettingsSchema,
   /** The settings with which each daemon last worked. */
   working: record(machineSettingsSchema),

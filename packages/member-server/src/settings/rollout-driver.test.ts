@@ -15,7 +15,6 @@ const finished = (revision: number): Response => ({ ...pending, finishedTurn: { 
 test.each<[string, Record<number, Response>, object]>([
   ["waits for a busy machine", { 0: "missing", 10: "missing" }, { state: "applying" }],
   ["skips a dead machine", { 0: "missing", 20: "missing" }, { state: "applied", skipped: [{ reason: "missing" }] }],
-  ["skips an older machine", { 0: "outdated" }, { state: "applied", skipped: [{ reason: "outdated" }] }],
   ["waits for a reboot", { 0: pending, 60: "missing", 70: finished(2) }, { state: "applied", skipped: [] }],
   ["ignores the result of an earlier turn", { 0: finished(1) }, { state: "applying" }],
   ["rolls back if a machine never finishes", { 0: pending, 500: pending, 501: pending, 1000: pending }, { state: "rolledBack" }],

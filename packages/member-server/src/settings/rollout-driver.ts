@@ -44,7 +44,6 @@ export class RolloutDriver {
     const watched = this.#watched;
     const report = await machines.settingsOf(machine);
     const nowMs = performance.now();
-    if (report === "outdated") return { kind: report };
     if (report === "missing") {
       const limitMs = skipped.some((one) => one.machine === machine.name) ? 0 : maxSilenceMs;
       const deadlineMs = watched.respondedMs === undefined ? watched.sinceMs + limitMs : watched.respondedMs + maxRebootMs;

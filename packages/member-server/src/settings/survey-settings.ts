@@ -27,7 +27,7 @@ export interface Surveyed {
   /** The machine's overrides and stored flags, with encrypted secrets. */
   readonly own: SettingValues;
   /** Why the stored flags are unknown. */
-  readonly problem?: "missing" | "outdated";
+  readonly problem?: "missing";
 }
 
 export async function surveySettings(
@@ -36,7 +36,7 @@ export async function surveySettings(
   machines: readonly Machine[],
 ): Promise<Surveyed[]> {
   const deadlineMs = performance.now() + surveyTimeoutMs;
-  const reports = new Map<string, SettingsReport | "missing" | "outdated">();
+  const reports = new Map<string, SettingsReport | "missing">();
   await forEachLimited(machines, maxConcurrentRequests, async (machine) => {
     if (performance.now() < deadlineMs) reports.set(machine.id, await context.machines.settingsOf(machine));
   });
@@ -58,11 +58,6 @@ export function settingsWarnings(catalog: Catalog, state: ClusterState, masters:
   if (change?.machine !== undefined) {
     const text = `${change.machine} is ${change.state === "applying" ? "applying" : "rolling back"} a change of settings, and may restart a daemon`;
     warnings.push({ code: "settingsChanging", text: `${text}. See \`mesolite config history\`` });
-  }
-  const ignored = oneLine(Object.keys(values).join(", "), 200);
-  for (const { machine, problem } of masters) {
-    const text = `${machine.name} runs an older version of Mesolite, which ignores the settings ${ignored}. Upgrade it`;
-    if (problem === "outdated" && ignored !== "") warnings.push({ code: "settingsDiffer", machine: machine.name, text });
   }
   const known = masters.filter(({ problem }) => problem === undefined);
   for (const key of new Set(known.flatMap(({ own }) => Object.keys(own)))) {

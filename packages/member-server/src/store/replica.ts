@@ -10,7 +10,7 @@ import { assert } from "@mesolite/base";
 import { serialQueue } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
 import { readJsonFile, required, writeJson } from "../machine/machine-files.ts";
-import { isCompleteView, viewOf, withKnownNetwork } from "../machine/machine-view.ts";
+import { isCompleteView, viewOf } from "../machine/machine-view.ts";
 
 /**
  * This machine's copy of the cluster state, from which it boots while no master responds. Its revision only grows. A master has
@@ -84,14 +84,10 @@ export class Replica {
   }
 
   adoptView(view: MachineView): void {
-    // An upgrade of the masters adds the addresses, the settings and the network to the view without changing its revision.
-    const { clusterId, revision, addresses, settings } = this.#view;
-    const addsFields =
-      ((!addresses && view.addresses) || (!settings && view.settings) || (!isCompleteView(this.#view) && view.network)) &&
-      view.clusterId === clusterId &&
-      view.revision === revision;
+    const { clusterId, revision } = this.#view;
+    const addsFields = !isCompleteView(this.#view) && view.clusterId === clusterId && view.revision === revision;
     if (this.#state || !(this.#isNewer(view) || addsFields)) return;
-    this.#view = withKnownNetwork(view, this.#view);
+    this.#view = view;
     this.#notify();
   }
 

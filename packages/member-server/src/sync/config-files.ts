@@ -49,9 +49,7 @@ export async function writeConfigFiles(identity: Identity, replica: Replica): Pr
   await writeIfChanged(layout.credential, `${own.principal} ${own.secret}\n`);
   await writeIfChanged(layout.zk, addresses.zookeeper);
   await writeIfChanged(layout.marathons, addresses.marathon.join(","));
-  if (view.addresses) await writeIfChanged(layout.members, `${view.addresses.join("\n")}\n`);
-  // Masters before 0.4.0 do not list the machines. Closing the ports before their upgrade would cut off the other agents.
-  else if (!existsSync(layout.members)) await writeIfChanged(layout.members, "0.0.0.0/0\n");
+  await writeIfChanged(layout.members, `${(view.addresses ?? view.masters.map(({ ip }) => ip)).join("\n")}\n`);
   await writeNetworkFiles({ layout, config }, view);
   const listeners = listenersOf({ ...config, runsZooKeeper: config.role === "master" && view.externalZooKeeper === undefined });
   await writeIfChanged(layout.daemonPorts, [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b).join(","));

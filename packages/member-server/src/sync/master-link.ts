@@ -69,11 +69,9 @@ export class MasterLink {
     try {
       const url = urls[this.#turn % urls.length] ?? "";
       const hasQuorum = await this.fetchView(url, this.#isConnected, signal, this.#backoff);
-      // A master before 0.4.0 omits fields, so after each wait the next master is asked for the whole view.
-      const needsFields = this.#isConnected && !this.#hasWholeView;
-      if (!hasQuorum || needsFields) this.#turn++;
+      if (!hasQuorum) this.#turn++;
       this.#misses = hasQuorum ? 0 : this.#misses + 1;
-      this.#isConnected = !needsFields;
+      this.#isConnected = true;
     } catch (error) {
       this.#turn++;
       this.#misses++;
@@ -97,8 +95,7 @@ export class MasterLink {
   async fetchView(url: string, wait: boolean, signal?: AbortSignal, backoff?: TimeoutBackoff): Promise<boolean> {
     const replica = this.#replica;
     const { id, ip, zookeeperId } = this.#identity.config;
-    // An upgrade of the masters adds fields to the view without changing its revision.
-    const after = wait || this.#identity.keys || this.#hasWholeView ? replica.view.revision : -1;
+    const after = wait || this.#identity.keys || isCompleteView(replica.view) ? replica.view.revision : -1;
     const peers = replica.view.network?.peers ?? [];
     const query = { id, ip, zookeeperId, after, wait, peers: peersDigest(replica.view) };
     const client = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
@@ -121,7 +118,7 @@ export class MasterLink {
     }
   }
 
-  /** This request and that of `certify` are idempotent, so they may be repeated on another master. */
+  /** This request and the next two are idempotent, so they may be repeated on another master. */
   async reportReady(signal: AbortSignal): Promise<void> {
     const options = { params: { name: this.#identity.config.name }, signal, isReadOnly: true };
     await this.#connect(this.urls(), changeTimeoutMs).call("POST /machines/{name}/ready", options);
@@ -133,28 +130,14 @@ export class MasterLink {
     return (await this.#connect(this.urls(), changeTimeoutMs).call("POST /certificate", options)).certificate;
   }
 
-  /** Tries each master, because one of a release before 0.4.0 lacks the route. */
   async registerLink(body: LinkRequest, signal: AbortSignal): Promise<void> {
-    const options = { params: { name: this.#identity.config.name }, body, signal };
-    const urls = this.urls();
-    for (const url of urls) {
-      try {
-        await this.#connect(url, changeTimeoutMs).call("POST /machines/{name}/link", options);
-        return;
-      } catch (error) {
-        if (url === urls.at(-1) || (error instanceof ClientError && error.code === "invalidKey")) throw error;
-      }
-    }
+    const options = { params: { name: this.#identity.config.name }, body, signal, isReadOnly: true };
+    await this.#connect(this.urls(), changeTimeoutMs).call("POST /machines/{name}/link", options);
   }
 
   /** @throws if the host has lost the address under which the masters know this machine */
   async checkOwnAddress(): Promise<void> {
     if (!(await hasAddress(this.#identity.config.ip))) throw missingAddressError(this.#identity.config);
-  }
-
-  get #hasWholeView(): boolean {
-    const { view } = this.#replica;
-    return view.addresses !== undefined && view.settings !== undefined && isCompleteView(view);
   }
 
   #dismiss(standing: Standing): void {

@@ -19,7 +19,7 @@ export class UpgradeDriver {
     // The timeouts start again, because a master without a quorum may be the one that is cut off.
     if (!turn || !store.hasQuorum || !replica.isMember) return void (this.#watched = undefined);
     const report = (await machines.survey(state.machines.filter(({ id }) => id === turn.machineId))).get(turn.machineId)?.report;
-    const [key, phase, nowMs] = [JSON.stringify(turn), report?.installation?.turn?.state, performance.now()];
+    const [key, phase, nowMs] = [JSON.stringify(turn), report?.installation.turn?.state, performance.now()];
     if (this.#watched?.key !== key) this.#watched = { key, changedMs: nowMs, respondedMs: nowMs };
     const watched = this.#watched;
     if (report) watched.respondedMs = nowMs;

@@ -26,7 +26,6 @@ const peerSchema = linkRequestSchema.extend({ name: string(), ip: string(), port
 export type LinkPeer = Infer<typeof peerSchema>;
 
 export const networkViewSchema = object({
-  /** Lower than the revision of the view if a master before 0.4.0 has sent the rest of that view. */
   revision: integer(),
   range: cidr.optional(),
   isolation: boolean(),

@@ -8,7 +8,7 @@ import { capacityText, chooseNetworkRange, firstOverlap, slotCount, subnetAt } f
 import { type NetworkState, type NetworkView, newNetwork } from "./network-state.ts";
 
 type Change = Result<ClusterState, Refusal>;
-/** By machine ID. A machine that does not respond, or runs a release before 0.4.0, is absent. */
+/** By machine ID. A machine that does not respond is absent. */
 export type UsageSurvey = ReadonlyMap<string, AddressUsage>;
 
 export function networkOf({ network }: ClusterState): NetworkState {
@@ -44,10 +44,7 @@ export function registerLink(state: ClusterState, id: string, { key, mtu }: Link
   return ok(assignSubnets({ ...state, machines }));
 }
 
-/**
- * Gives a subnet to each machine that has a key. It finds the freed subnets itself, because a master before 0.4.0 may
- * have removed their machines.
- */
+/** Gives a subnet to each machine that has a key, and frees those of removed machines. */
 export function assignSubnets(state: ClusterState): ClusterState {
   const { network } = state;
   if (network?.range === undefined) return state;

@@ -1,6 +1,6 @@
 /** Converts the cluster's warnings and Marathon's notices to problems. Symptoms of one problem share a key. */
 import type { Channel, ClusterStatus, ClusterWarning, Explanation, NoticeList, Problem, Team } from "@mesolite/api";
-import { formatBytes, oneLine, storageWarningShare, withoutCheckOutput } from "@mesolite/base";
+import { formatBytes, oneLine, storageWarningShare } from "@mesolite/base";
 import type { Notice } from "@mesolite/http-api";
 import { teamNameOf } from "../team-groups.ts";
 
@@ -174,9 +174,9 @@ export function withExplanation(problem: Problem, { causes, help = [] }: Pick<Ex
   return { ...problem, cause: shortText(cause?.text ?? ""), fix: [advice, problem.fix].filter(Boolean).join(". ") };
 }
 
-/** A URL of a failed download or backup may have credentials, and an agent before 0.4.0 quotes the output of health checks. */
+/** A URL of a failed download or backup may have credentials. */
 function shortText(text: string): string | undefined {
-  const line = withoutCheckOutput(oneLine(text, 10 * maxTextLength));
+  const line = oneLine(text, 10 * maxTextLength);
   const safe = line.replace(/(?<=:\/\/)[^\s/]*@/g, "").replace(/(:\/\/[^\s?]*)\?\S*/g, "$1");
   return oneLine(safe, maxTextLength) || undefined;
 }

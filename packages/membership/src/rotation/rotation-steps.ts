@@ -64,7 +64,6 @@ export function judgeRotation(
 function problemOf(witness: RotationWitness, rotation: RotationRecord): string | undefined {
   if (witness === "off") return undefined;
   if (witness === "silent") return "is running, but its member daemon does not respond. Start that daemon, or remove the machine";
-  if (witness.keysRevision === undefined) return "runs a release that cannot change its keys. Upgrade it";
   if (witness.keysRevision < rotation.revision) return "has not completed this step. See `mesolite cluster status`";
   const isDown = rotation.step === "restart" && witness.zookeeper === "down";
   return isDown ? "has a ZooKeeper server that is not in the quorum. See `mesolite cluster status`" : undefined;

@@ -80,7 +80,7 @@ function simulate(seed: number): string | undefined {
   let state = started(withInitValues(released, "id1", { [key]: "old" }), { key, value: "new" });
   const valueFor = (one: MachineRecord): string | undefined => machineSettingsOf(state, one).values[key];
   const hostOf = (record: MachineRecord) => {
-    const kind = random.chance(0.7) ? "working" : random.pick(["missing", "outdated", "crashing"] as const);
+    const kind = random.chance(0.7) ? "working" : random.pick(["missing", "crashing"] as const);
     return { record, kind, value: valueFor(record), isRestarting: false, turn: 0 };
   };
   let hosts = state.machines.map(hostOf);
@@ -98,7 +98,7 @@ function simulate(seed: number): string | undefined {
     } else if (action < 75) {
       const { kind = "missing", ...seen } =
         hosts.find(({ record }) => record.id === turn.machineId) ?? ({} as Partial<typeof host>);
-      if (kind === "missing" || kind === "outdated") sent.push([turn.revision, { kind }]);
+      if (kind === "missing") sent.push([turn.revision, { kind }]);
       else if (seen.turn === turn.revision && !seen.isRestarting)
         sent.push([
           turn.revision,

@@ -15,9 +15,7 @@ const maxHistory = 20;
 /** The settings share ZooKeeper's 1 MB with the machines and the users. */
 const maxSettingsLength = 200_000;
 
-export type TurnOutcome =
-  | { readonly kind: "done" | "missing" | "outdated" }
-  | { readonly kind: "failed"; readonly error: string };
+export type TurnOutcome = { readonly kind: "done" | "missing" } | { readonly kind: "failed"; readonly error: string };
 
 type Progress = Omit<Rollout, "turn">;
 

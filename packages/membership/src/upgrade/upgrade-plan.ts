@@ -46,7 +46,7 @@ export function planUpgrade(facts: UpgradeFacts, goal: UpgradeGoal, version: str
   if (!supported.ok) return supported;
   const changing = inOrder(included, facts, isRollback).flatMap((machine) => {
     const { report } = machine;
-    if (!report?.installation || runsVersion(report, version) !== isRollback) return [];
+    if (!report || runsVersion(report, version) !== isRollback) return [];
     return { machine, from: versionText(report), installation: report.installation };
   });
   const problems = [
@@ -109,7 +109,7 @@ function packageText({ kind, arch }: Pick<UpgradePackage, "kind" | "arch">): str
 /** A rollback accepts failing daemons, because it may be their repair. */
 export function healthProblem({ name, health, report }: Row, isRollback: boolean): string | undefined {
   if (!report) return `${name} does not respond`;
-  if (report.installation?.turn?.state === "installing") return `${name} is still changing its installation`;
+  if (report.installation.turn?.state === "installing") return `${name} is still changing its installation`;
   if (isRollback) return undefined;
   if (health !== "ready" && health !== "degraded") return `${name} is ${health}`;
   return report.zookeeper === "down" ? `The ZooKeeper server of ${name} is down` : undefined;

@@ -114,7 +114,7 @@ export function judgeUpgradeTurn({ upgrade, machines }: ClusterState, observed: 
       : [timeoutMs, "It was not changed"];
     return silentMs < limitMs ? undefined : failed(`${name} has not responded for ${spanText(limitMs)}. ${outcome}`);
   }
-  const own = report.installation?.turn?.id === turn.id ? report.installation.turn : undefined;
+  const own = report.installation.turn?.id === turn.id ? report.installation.turn : undefined;
   if (own?.state === "failed") return failed(`${name}: ${own.error}`);
   if (own?.state === "done") return { kind: "done" };
   const row = facts?.machines.find(({ id }) => id === turn.machineId);

@@ -69,7 +69,7 @@ export function replayCore<C extends Core<never, unknown>>(options: ReplayOption
   const { end } = recording.read(from, (line) => {
     switch (line.kind) {
       case "event":
-        return line.nowMs <= untilMs && step(recordable, progress, line);
+        return line.nowMs <= untilMs && step(progress, line);
       case "mark":
         comparison.mark(line.events);
         return true;
@@ -96,7 +96,6 @@ function restored<C extends object>({ recordable, recording }: ReplayOptions<C>,
   try {
     const { events, firstMs, lastMs } = head;
     const core = unpackState(image, recordable.classes) as C;
-    recordable.upgrade?.state(core);
     return { core, events, replayed: 0, firstMs, fromMs: lastMs, lastMs, failure: undefined };
   } catch (error) {
     throw new RecordingError(
@@ -107,7 +106,6 @@ function restored<C extends object>({ recordable, recording }: ReplayOptions<C>,
 
 /** Returns false if the core threw. */
 function step<C extends Core<never, unknown>>(
-  { upgrade }: Recordable<C>,
   progress: Progress<C>,
   { nowMs, event }: Extract<RecordingLine, { kind: "event" }>,
 ): boolean {
@@ -116,7 +114,7 @@ function step<C extends Core<never, unknown>>(
   progress.replayed++;
   progress.lastMs = nowMs;
   try {
-    progress.core.step((upgrade ? upgrade.event(progress.core, event) : event) as never, nowMs);
+    progress.core.step(event as never, nowMs);
     return true;
   } catch (error) {
     progress.failure = error;

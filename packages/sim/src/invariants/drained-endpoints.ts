@@ -82,7 +82,7 @@ export class DrainedEndpoints {
   }
 }
 
-/** A watcher has the current allow list of each route, in a form that a proxy before 0.4.0 does not serve. */
+/** A watcher has the current allow list of each route, in a form that fails closed. */
 function checkAccessRules({ root }: MarathonState, watcherId: string, table: ServiceTable): void {
   for (const { id, expose = [] } of root.apps.values()) {
     for (const route of table.rows.get(id)?.definition.routes ?? []) {

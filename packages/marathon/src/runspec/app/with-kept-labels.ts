@@ -28,7 +28,7 @@ export function withKeptLabels(sent: RawApp, current: App | undefined, isWhole: 
   return { ...sent, labels, container: { ...sent.container, portMappings } };
 }
 
-/** `convert` and the CLI of 0.4.0 omit the mode and owner of a secret, which would make the file readable by all. */
+/** `convert` omits the mode and owner of a secret, which would make the file readable by all. */
 function withSecretFiles(sent: RawApp, current: App): RawApp {
   const deployed = new Map(current.container?.volumes.map(({ containerPath, secretFile }) => [containerPath, secretFile]));
   const volumes = sent.container?.volumes?.map((volume) => {

@@ -55,16 +55,13 @@ export class ReservedPorts {
     return undefined;
   }
 
-  /** Whether a listener can coexist with the daemon on a port. A proxy before 0.4.0 would take all addresses of the port. */
+  /** Whether a listener can coexist with the daemon on a port. */
   #isShared(port: number, listener: ServiceListener): boolean {
     if (listener.passesTls || (listener.mode === "udp" && (port === 80 || port === 443))) return true;
     const one = { ...listener, port, lastPort: undefined };
     const leavesRoom = (proxy: ServiceWatcher): boolean =>
       daemonAddressesAt(proxy, port).length > 0 && !reservedPortIn(proxy, one);
-    return (
-      this.#reservations().get(port)?.some(leavesRoom) === true &&
-      [...this.#watchers.values()].every(({ identity }) => identity.kind !== "proxy" || identity.ip !== undefined)
-    );
+    return this.#reservations().get(port)?.some(leavesRoom) === true;
   }
 
   /** A port that the app already had is accepted, so that a stored definition blocks no change. */

@@ -9,7 +9,6 @@ import {
 } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
 import type { AgentRecord } from "../../state/agent.ts";
-import { volumeSupportProblem } from "../../state/volume-support.ts";
 
 /** The framework or operator that requests a conversion of an agent's resources. */
 export interface Requester {
@@ -32,8 +31,7 @@ export function checked(convert: Convert): Convert {
   return (agent, operation, requester) => {
     const resources = resourcesOfOperation(operation);
     if (resources.length === 0) return err("no resources are specified");
-    const problem =
-      validateResources(resources) ?? allocationProblem(resources, requester) ?? volumeSupportProblem(agent, resources);
+    const problem = validateResources(resources) ?? allocationProblem(resources, requester);
     return problem === undefined ? convert(agent, operation, requester) : err(problem);
   };
 }

@@ -13,7 +13,6 @@ import { findExecutor } from "../../accounting/executors.ts";
 import type { AcceptedOffers } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
 import type { MasterState } from "../../state/master-state.ts";
-import { volumeSupportProblem } from "../../state/volume-support.ts";
 import { additionalCopies } from "./shared-volumes.ts";
 import { checkProblem, healthCheckProblem } from "./validate-check.ts";
 import { containerPathProblem } from "./volumes.ts";
@@ -46,7 +45,7 @@ export function groupProblem(
     const wrong = memberProblem(state, accepted, agent, executor, task);
     if (wrong !== undefined) return `Task '${task.task_id.value}' is invalid: ${wrong}`;
   }
-  return mixedContainerProblem(state, executor, tasks) ?? fitProblem(state, accepted, executor, tasks);
+  return mixedContainerProblem(executor, tasks) ?? fitProblem(state, accepted, executor, tasks);
 }
 
 function memberProblem(
@@ -67,7 +66,6 @@ function memberProblem(
     durationsProblem(task) ??
     checksProblem(task) ??
     taskResourcesProblem(accepted, task.resources ?? []) ??
-    volumeSupportProblem(agent, task.resources) ??
     taskLimitsProblem(agent, task)
   );
 }
@@ -85,9 +83,8 @@ export function taskProblem(
     durationsProblem(task) ??
     checksProblem(task) ??
     taskResourcesProblem(accepted, task.resources ?? []) ??
-    volumeSupportProblem(agent, task.resources) ??
     (task.executor && executorProblem(state, accepted, agent, task.executor, "task")) ??
-    (task.executor && mixedContainerProblem(state, task.executor, [task])) ??
+    (task.executor && mixedContainerProblem(task.executor, [task])) ??
     taskLimitsProblem(agent, task) ??
     fitProblem(state, accepted, task.executor, [task])
   );
@@ -149,9 +146,9 @@ function mixedResource(resources: readonly Resource[]): Resource | undefined {
 }
 
 /** An executor and its tasks share a container, whose CPUs have one priority and are evicted together. */
-function mixedContainerProblem(state: MasterState, executor: ExecutorInfo, tasks: readonly TaskInfo[]): string | undefined {
+function mixedContainerProblem(executor: ExecutorInfo, tasks: readonly TaskInfo[]): string | undefined {
   const parts = [executor, ...tasks].map(({ resources = [] }) => resources);
-  if (state.flags.revision === undefined || !parts.some((part) => part.some(isRevocable))) return undefined;
+  if (!parts.some((part) => part.some(isRevocable))) return undefined;
   const mixed = mixedResource(sumResources(parts));
   return (
     mixed && `${tasks.length === 1 ? "Task" : "Task group"} and its executor mix revocable and non-revocable '${mixed.name}'`
@@ -182,7 +179,7 @@ function executorProblem(
   if (known && !sameExecutor(known.info, executor)) {
     return `ExecutorInfo is not compatible with the running executor of ID '${id}'`;
   }
-  return amountsProblem(role, "Executor", executor.resources ?? [], false) ?? volumeSupportProblem(agent, executor.resources);
+  return amountsProblem(role, "Executor", executor.resources ?? [], false);
 }
 
 const minExecutorCpus = 0.01;

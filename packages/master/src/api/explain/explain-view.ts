@@ -195,10 +195,6 @@ function unknownFramework(context: ApiContext, id: string): string {
   return refused ? `${removed}. ${refused.text}` : removed;
 }
 
-/**
- * Keep the prefix "Agent ID " in these messages. Marathons before 0.1.0 of 2026-12-29 recognize them by that prefix and quote the
- * remaining text.
- */
 function agentNotFound({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): ApiResult {
   const notFound = (code: string, message: string): ApiResult => textReply(404, message, { "Mesolite-Error-Code": code });
   if (unreachableAgents.has(id))

@@ -6,7 +6,6 @@ const closedPortReasons = {
   limit: "代理已达到端口数或打开文件数的上限：请缩小端口范围",
   firewall: "机器的防火墙拦截了它：请在该机器上放行，例如使用“sudo ufw allow”",
   failed: "代理无法监听它：请查看代理的日志",
-  olderProxy: "代理的版本较旧：请升级该机器",
   pending: "代理尚未确认",
 } as const;
 

@@ -48,8 +48,7 @@ export const mismatch = renderer<Mismatch, "reason">("reason", {
           : needsDocker
             ? "该节点启动时未启用 Docker，无法运行镜像"
             : `不满足约束 ${constraint.join(" ")}（该节点的 ${constraint[0]} ${found === undefined ? "未设置" : `为 ${found}`}）`,
-  NoCorrespondingReservationFound: ({ needsUpgrade }) =>
-    needsUpgrade ? "该节点需要升级才能支持持久卷" : "等待中的实例的持久卷都在其他节点上",
+  NoCorrespondingReservationFound: () => "等待中的实例的持久卷都在其他节点上",
   AgentMaintenance: (item) => ("isDiskFull" in item ? "该节点的磁盘已满" : "该节点正在维护或即将维护"),
   InsufficientCpus: shortage("cpus"),
   InsufficientMemory: shortage("mem"),
@@ -96,16 +95,14 @@ export const fitChange = renderer<FitChange, "kind">("kind", {
   },
   maintenance: ({ endMs }) =>
     endMs === undefined ? "结束该节点的维护" : `等待维护于 ${new Date(endMs).toLocaleString("zh")} 结束`,
-  upgradeAgent: ({ failedPart, needsDocker, needsNetwork, needsPlatform }) =>
+  upgradeAgent: ({ failedPart, needsNetwork, needsPlatform }) =>
     failedPart
       ? "修复该故障；错误信息见 mesolite cluster status 和节点日志"
       : needsPlatform !== undefined
         ? `使用运行当前版本的 ${needsPlatform} 机器，或推送适用于该节点平台的镜像`
         : needsNetwork
           ? "使用 mesolite join 加入该机器；如果它已是成员，请查看 mesolite cluster status"
-          : needsDocker
-            ? "安装 Docker 后重新运行 mesolite init、join 或 up，或使用 --containerizers=mesos,docker 启动节点"
-            : "将该节点升级到支持持久卷的版本",
+          : "安装 Docker 后重新运行 mesolite init、join 或 up，或使用 --containerizers=mesos,docker 启动节点",
   freeDisk: () => "清理该节点工作目录所在的磁盘",
   label: ({ name, value }) => `将标签 ${name} 设为 ${value}`,
 });
@@ -427,7 +424,6 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
     `basicAuth 的密钥 ${secret} ${problem === undefined ? "不存在" : "不可用"}，因此无人能够登录：请用“mesolite secret set ${secret}”保存 USER:PASSWORD 行${quoted("详情", problem)}`,
   authApp: ({ app, reason }) =>
     `forwardAuth 的应用 ${app} ${{ noSuchApp: "不存在", noSuchPort: "没有该端口", notServing: "没有健康的实例" }[reason]}，因此请求会收到状态码 503`,
-  olderProxy: ({ hosts }) => `${hosts.join("、")} 上的代理版本较旧，不提供受限路由，并会忽略其他设置：请升级`,
   ...portProblems,
   reservedPort: ({ port, hosts }) =>
     `${hosts.join("、")} 上的代理不会打开监听端口 ${port}，因为该端口保留给 SSH 或守护进程：请选择其他端口`,
