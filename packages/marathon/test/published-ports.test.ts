@@ -3,15 +3,11 @@ import { parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
-import { machineNetwork } from "./networked-apps.ts";
 
 const daemonPorts = [53, 80, 443, 8443, 9090];
+const proxy = { kind: "proxy", groups: ["external"], port: 80, httpsPort: 443, adminPort: 9090 } as const;
 const current = {
-  kind: "proxy",
-  groups: ["external"],
-  port: 80,
-  httpsPort: 443,
-  adminPort: 9090,
+  ...proxy,
   host: "10.0.0.1",
   ip: "0.0.0.0",
   reservedPorts: [22, ...daemonPorts],
@@ -29,7 +25,7 @@ function report(c: FakeCluster, ...failures: PortFailure[]): void {
 
 function start(proxies: readonly ServiceWatcher[] = [current], config: object = {}): FakeCluster {
   const c = cluster(1, { daemonPorts, ...config });
-  for (const proxy of proxies) c.dispatch({ kind: "watchOpened", watcher: { ...proxy, id: proxy.host } });
+  for (const one of proxies) c.dispatch({ kind: "watchOpened", watcher: { ...one, id: one.host } });
   report(c);
   return c;
 }
@@ -166,7 +162,9 @@ describe("the plan of ports", () => {
   });
 
   it("fits an unprivileged proxy on loopback", () => {
-    const c = start([{ ...older, ip: "127.0.0.1", port: 8000, httpsPort: 8444, minPort: 1024 }], { daemonPorts: [8080] });
+    const c = start([{ ...proxy, host: "p", ip: "127.0.0.1", port: 8000, httpsPort: 8444, minPort: 1024 }], {
+      daemonPorts: [8080],
+    });
     const route = { listen: "8000", isRoute: true };
     expect(["80", "8000", "443", "8080", "8444"].map((one) => plan(c, one))).toMatchObject([
       route,

@@ -4,7 +4,7 @@ import { isSameJson, ok, oneLine, type Result } from "@mesolite/base";
 import type { ClusterState, PasswordVerifiers, UserRecord } from "./cluster-state.ts";
 import { groupProblem } from "./names.ts";
 import { type Refusal, refuse } from "./refusal.ts";
-import { settingsOf } from "./settings/index.ts";
+import { settingsOf } from "./settings/setting-values.ts";
 import { withSuspended } from "./suspension.ts";
 import { teamsOf } from "./team-groups.ts";
 import { addUser, withoutOrphanedAccess } from "./users.ts";

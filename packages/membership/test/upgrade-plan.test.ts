@@ -58,7 +58,7 @@ const ann = { name: "ann", ssoGroups: ["ops"], ssoAddresses: ["ann@example.com",
 const withRoles = (roles: string) => ({ users: [ann], settings: { values: { "login.roles": roles } } });
 
 test.each([
-  ["an unconfirmed rebuild", { rebuilds: [{}] }, "confirm-rebuild"],
+  ["an unconfirmed rebuild", { rebuilds: [{ isConfirmed: false }] }, "confirm-rebuild"],
   ["a confirmed rebuild", { rebuilds: [{ isConfirmed: true }] }, undefined],
   ["suspended rules", { suspendsSsoRules: true }, "user resume --all"],
   ["a role from an address", withRoles("ops=viewer,@example.com=admin"), "by e-mail address"],

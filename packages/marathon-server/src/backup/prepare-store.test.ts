@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { compressBackup } from "./backup-file.ts";
 import { prepareStore } from "./prepare-store.ts";
 
 const pendingBackupKey = "errand";
@@ -21,8 +22,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
-function storeWith(entries: Record<string, unknown>) {
+function storeWith(entries: Record<string, unknown>, restored?: Uint8Array) {
   const contents = new Map(Object.entries(entries).map(([key, value]) => [key, Buffer.from(JSON.stringify(value))]));
+  if (restored) contents.set("pending-restore", Buffer.from(restored));
   const commits: (readonly Put[])[] = [];
   const store: Store = {
     load: async () => new Map(contents),
@@ -50,7 +52,10 @@ test("backs up the state, and restores a backup in one commit", async () => {
   expect(first.now()).toEqual({ "apps/a": '{"id":"/a"}', "root-version": '"1"' });
   expect(statSync(file).mode & 0o777).toBe(0o600);
 
-  const later = storeWith({ "apps/b": { id: "/b" }, "root-version": "2", [pendingBackupKey]: { restore: file } });
+  const later = storeWith(
+    { "apps/b": { id: "/b" }, "root-version": "2", [pendingBackupKey]: { restore: file } },
+    await compressBackup(file),
+  );
   const contents = await ready(later.store);
   expect(later.now()).toEqual(first.now());
   expect([...contents.keys()].sort()).toEqual(["apps/a", outcomeKey, "root-version"]);
@@ -64,7 +69,8 @@ test.each([
 ])("keeps the state instead of restoring %s", async (_, pending) => {
   writeFileSync(join(dir, "foreign"), "apps\n");
   const paths = Object.fromEntries(Object.entries(pending).map(([name, file]) => [name, join(dir, file)]));
-  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: paths });
+  const content = pending.restore === "foreign" ? await compressBackup(join(dir, "foreign")) : undefined;
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: paths }, content);
   expect(outcomeIn(await ready(store))).toMatchObject({ performedBy: "a:8080", restore: { succeeded: false } });
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
   expect(logged.join()).toMatch(/Failed to (restore|back up) the state/);
@@ -85,7 +91,7 @@ test("--backup_location is written before a new build runs, not for every new le
 test("cancels a restore that does not fit on the disk, and keeps the state", async () => {
   const file = join(dir, "copy");
   await ready(storeWith({ "apps/a": { id: "/a" }, "root-version": "1", [pendingBackupKey]: { backup: file } }).store);
-  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: { restore: file } });
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: { restore: file } }, await compressBackup(file));
   const commit: Store["commit"] = (puts) =>
     puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
   const contents = await ready({ ...store, commit });

@@ -115,7 +115,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
-  const { definitions, keep, secrets, projects: origins = {}, steps } = request.body as SealedRelease;
+  const { definitions, keep, secrets, projects: origins, steps } = request.body as SealedRelease;
   const defined = new Set(Object.values(origins).flatMap(({ definedSecrets = [] }) => definedSecrets));
   const sent = secrets.map((one) => ({ ...one, isDefined: defined.has(one.name) }));
   const ids = new Set((definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id));

@@ -1,6 +1,6 @@
 /** Converts the cluster's warnings and Marathon's notices to problems. Symptoms of one problem share a key. */
 import type { Channel, ClusterStatus, ClusterWarning, Explanation, NoticeList, Problem, Team } from "@mesolite/api";
-import { formatBytes, oneLine, storageWarningShare } from "@mesolite/base";
+import { formatBytes, oneLine, storageWarningShare, withoutCheckOutput } from "@mesolite/base";
 import type { Notice } from "@mesolite/http-api";
 import { teamNameOf } from "../team-groups.ts";
 
@@ -167,16 +167,16 @@ const causeKinds: Readonly<Record<string, string>> = {
 };
 
 /** The texts of an explanation have no log lines, which are in separate fields. */
-export function withExplanation(problem: Problem, { causes, help = [] }: Pick<Explanation, "causes" | "help">): Problem {
+export function withExplanation(problem: Problem, { causes, help }: Pick<Explanation, "causes" | "help">): Problem {
   const cause =
     causes.find(({ kind }) => kind === causeKinds[problem.kind]) ?? causes.find(({ kind }) => kind !== "nothingToLaunch");
   const advice = shortText(help.find(({ kind }) => kind !== "wait")?.text ?? "");
   return { ...problem, cause: shortText(cause?.text ?? ""), fix: [advice, problem.fix].filter(Boolean).join(". ") };
 }
 
-/** A URL of a failed download or backup may have credentials. */
+/** A URL of a failed download or backup may have credentials, and a stored failure may quote the output of a health check. */
 function shortText(text: string): string | undefined {
-  const line = oneLine(text, 10 * maxTextLength);
+  const line = withoutCheckOutput(oneLine(text, 10 * maxTextLength));
   const safe = line.replace(/(?<=:\/\/)[^\s/]*@/g, "").replace(/(:\/\/[^\s?]*)\?\S*/g, "$1");
   return oneLine(safe, maxTextLength) || undefined;
 }
