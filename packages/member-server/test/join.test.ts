@@ -151,7 +151,7 @@ test("a machine of 0.5.0 joins, and an older one or a much newer one does not", 
     await expect(join(fields)).rejects.toMatchObject({ code: "versionTooOld" });
   expect(a.state.machines).toHaveLength(1);
   await withCallback(machine, (callback) => join({ protocol: 2, callback }));
-  expect(a.state.machines).toHaveLength(2);
+  await expect.poll(() => a.state.machines).toHaveLength(2);
 });
 
 test("the daemon does not start while the installer of a version before 0.5.0 waits for it", async () => {

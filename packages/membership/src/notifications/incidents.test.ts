@@ -110,6 +110,7 @@ test("a message has no log text, credential or mention", () => {
   const text = "<!channel> https://ann:SECRET@files/a?key=SECRET failed, last line of its output: SECRET";
   const explained = withExplanation(notice("crashing", "/web"), {
     causes: [{ kind: "tasksFail", text, stderr: { lines: ["SECRET"] } }],
+    help: [],
   });
   const { run, sent } = sender();
   run(60, [explained, warning("daemonFailing", "dns keeps failing: SECRET. SECRET")]);
