@@ -148,7 +148,7 @@ export const appExplanationSchema = object(
     waitingSinceMs: number("The time at which the instances started waiting, in milliseconds since the epoch.").optional(),
     needs: amountsSchema.describe("The resources of one task."),
     causes: array(causeSchema, "The causes, most important first."),
-    help: array(adviceSchema, "Up to three suggested actions, with the smallest change first."),
+    help: array(adviceSchema, "Up to three suggested actions, with the smallest change first.").optional(),
     agents: array(unmatchedAgentSchema, "The last unused offer of each agent, closest match first."),
     processedOffers: integer("The number of offers that were processed since the last launch attempt.").optional(),
     sinceLaunchAttempt: array(
@@ -177,7 +177,7 @@ export const appExplanationSchema = object(
       .optional(),
     waitsForOffers: boolean(
       "Whether the app is waiting for offers. If false, the `master` field does not explain why the app is not running.",
-    ),
+    ).optional(),
   },
   "Why an app or job is not running as specified.",
 ).named("Explanation");

@@ -69,7 +69,7 @@ export function booleanParameter({ query }: HttpRequest, name: string): boolean 
 export function chosenTeam(caller: Caller, wanted: string | undefined, what: string): string | undefined {
   // Otherwise a leaked token could leave something behind that outlives it.
   if (isTokenName(caller.principal)) throw new ClusterError("forbidden", `A token cannot add a ${what}. Log in as a user`);
-  const { teams = [] } = caller;
+  const { teams } = caller;
   if (wanted === undefined && teams.length > 1)
     throw new ClusterError("invalidField", `Choose one of your teams with --team: ${teams.join(", ")}`);
   const team = wanted?.replace(/^\//, "") ?? teams[0];

@@ -12,7 +12,7 @@ import { awaitReload } from "./await-reload.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 export const teamRoutes = {
-  async listTeams(_request, { role, teams: own = [] }, context) {
+  async listTeams(_request, { role, teams: own }, context) {
     const teams = await statusesOf(context);
     return jsonResponse({ teams: teams.filter(({ name }) => role === "admin" || role === "viewer" || own.includes(name)) });
   },

@@ -167,7 +167,7 @@ const causeKinds: Readonly<Record<string, string>> = {
 };
 
 /** The texts of an explanation have no log lines, which are in separate fields. */
-export function withExplanation(problem: Problem, { causes, help }: Pick<Explanation, "causes" | "help">): Problem {
+export function withExplanation(problem: Problem, { causes, help = [] }: Pick<Explanation, "causes" | "help">): Problem {
   const cause =
     causes.find(({ kind }) => kind === causeKinds[problem.kind]) ?? causes.find(({ kind }) => kind !== "nothingToLaunch");
   const advice = shortText(help.find(({ kind }) => kind !== "wait")?.text ?? "");
