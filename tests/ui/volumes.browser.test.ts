@@ -174,12 +174,10 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await dialog.getByRole("button", { name: "Delete volume" }).click();
   expect((await volumeIn(cluster, "/db", "in-use")).id).not.toBe(lost.id);
 
-  // A test cluster cannot produce the last two responses.
-  await page.route("**/v2/volumes?all=true", (route) => route.fulfill({ status: 404, json: { message: "Not found" } }));
-  await page.getByRole("link", { name: "Show all volumes" }).click();
-  await page.getByText("does not provide /v2/volumes").waitFor();
+  // A test cluster cannot produce this response.
   const volumes = Array.from({ length: 5000 }, (_, i) => ({ ...lost, id: String(i).padStart(8, "0"), appId: `/db-${i}` }));
   await page.route("**/v2/volumes?all=true", (route) => route.fulfill({ json: { volumes } }));
+  await page.getByRole("link", { name: "Show all volumes" }).click();
   await page.reload();
   await page.getByText("5,000 of 5,000").waitFor();
   expect(await rowOf(page, "/db-").count(), "only the visible rows are rendered").toBeLessThan(100);

@@ -21,10 +21,8 @@ const faults: Readonly<Record<string, (response: ServerResponse) => unknown>> = 
 /** The responses that a deployer gets from the servers around Marathon's core. */
 const served: Readonly<Record<string, readonly [number, object]>> = {
   "GET /v2/cluster/whoami": [200, { role: "deployer", groups: ["/data"] }],
-  "PUT /v2/groups?dryRun=true": [403, { code: "forbidden", message: "not the root group" }],
   "GET /v2/images": [200, { images: [], platforms: [] }],
   "POST /v2/images::inspect": [200, { state: "found", image: { id: "sha256:1", volumes: ["/data"], ports: [] } }],
-  "GET /v2/openapi.json": [200, {}],
 };
 
 const exited = new Error("process.exit");

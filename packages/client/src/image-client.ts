@@ -4,7 +4,7 @@ import { type CallOptions, type Connection, encodeSegment } from "./connection.t
 /** The limit of one request. */
 const maxPaths = 1_000;
 
-/** Marathon's stored images and blobs. With a Marathon before 0.4.0, every method fails with the code `routeNotFound`. */
+/** Marathon's stored images and blobs. With Apache Marathon, every method fails with the code `routeNotFound`. */
 export class ImageClient {
   readonly #connection: Connection;
 

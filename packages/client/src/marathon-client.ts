@@ -1,5 +1,4 @@
 import type * as api from "@mesolite/api";
-import { ClientError } from "./client-error.ts";
 import {
   type CallOptions,
   type ClientOptions,
@@ -408,25 +407,10 @@ export class MarathonClient {
   readonly plans = {
     /**
      * Checks whether Marathon supports dry runs for apps. Apache Marathon supports them only for groups: for an app, it ignores
-     * `dryRun` and makes the change. This check therefore sends a dry run of an empty update to the root group. Only Mesolite
-     * includes a list of apps in the response.
+     * `dryRun` and makes the change.
      */
-    isSupported: async (options?: CallOptions): Promise<boolean> => {
-      try {
-        return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} })).apps);
-      } catch (error) {
-        if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
-        // The caller is not permitted to run that dry run, so check for the OpenAPI document instead. Every Mesolite release that
-        // has ACLs also supports dry runs, and serves this document to every caller.
-        return this.#get("/v2/openapi.json", options).then(
-          () => true,
-          (failure: unknown) => {
-            if (failure instanceof ClientError && failure.isDeclined) return false;
-            throw failure;
-          },
-        );
-      }
-    },
+    isSupported: async (options?: CallOptions): Promise<boolean> =>
+      (await this.info({ ...options, embed: ["hasObjections"] })).hasObjections === true,
     /** A dry run of `apply`. This is safe with any Marathon, because a Marathon that lacks dry runs also lacks this route. */
     apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<api.Plan> =>
       this.#dryRun("POST", "/v2/apply", { ...options, body: definitions }),
@@ -442,7 +426,7 @@ export class MarathonClient {
     return this.connection.get("/v2/history", { signal, query });
   }
 
-  /** The most recent events, oldest first. Mesolite 0.4.0 ignores `types`. */
+  /** The most recent events, oldest first. */
   recentEvents({ types, signal }: CallOptions & Pick<EventOptions<api.EventType>, "types"> = {}): Promise<
     readonly api.ApiEvent[]
   > {

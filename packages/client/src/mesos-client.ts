@@ -42,7 +42,7 @@ export interface AgentSummary {
 
 /** The agents that do not respond or have not reregistered, but are not marked unreachable yet. */
 export interface MissingAgentList {
-  /** Absent if the master is Apache Mesos or a release before 0.1.0 of 2026-12-29. */
+  /** Absent if the master is Apache Mesos. */
   readonly missing_agents?: readonly {
     readonly id: string;
     readonly hostname: string;
@@ -61,10 +61,7 @@ export interface MissingAgentList {
 }
 
 export interface UnreachableAgentList {
-  /**
-   * The time is in seconds since the epoch. The list is absent if the master is Apache Mesos or a release before 0.1.0 of
-   * 2026-12-29.
-   */
+  /** The time is in seconds since the epoch. The list is absent if the master is Apache Mesos. */
   readonly unreachable_agents?: readonly { readonly id: string; readonly unreachable_since: number }[];
 }
 

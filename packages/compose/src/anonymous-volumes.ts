@@ -61,7 +61,7 @@ export function keptVolumesOf(
   project: Project,
 ): KeptVolumes {
   const { cluster, problems } = project;
-  if (optionalField(field(service, "x-mesolite"), keepKey, booleanOf) === false || cluster?.isOlderRelease) return { paths: [] };
+  if (optionalField(field(service, "x-mesolite"), keepKey, booleanOf) === false) return { paths: [] };
   const { volumes = [], docker } = cluster?.apps.get(appId)?.container ?? {};
   const deployed = volumes.flatMap(({ containerPath: path, hostPath, persistent }) =>
     hostPath === anonymousName(path) ? path : (persistent?.imageVolumes ?? []),
@@ -80,15 +80,6 @@ export function keptVolumesOf(
       position,
       `the service no longer uses its anonymous volume at ${path}, which is retained; "mesolite volumes restore TARGET --from ID" copies the data to another volume`,
     );
-  // Marathon 0.4.0 rejects volumes for global and autoscaled services.
-  const scaling = cluster?.hasObjections === false && paths.length > 0 && deployed.length === 0 && automaticScaleOf(service);
-  if (scaling) {
-    problems.warn(
-      scaling,
-      `with this setting, the data in ${paths.join(" and ")} does not survive a restart until you upgrade the cluster and apply the file again`,
-    );
-    return { paths: [] };
-  }
   const existing = existingVolumes(appId, project);
   const hasHolder = existing.has(holderName);
   // Until the definition lists the paths that the agent keeps, Marathon cannot object.
@@ -146,12 +137,6 @@ function needsHolder(service: Node, appId: string, paths: readonly string[], pro
   const isUnplaced = (name: string): boolean => /-[0-9a-f]{6}$/.test(name) && !paths.some((path) => anonymousName(path) === name);
   if (!docker && [...existingVolumes(appId, project)].some(isUnplaced))
     throw refusal("the paths of the service's retained volumes are unknown", 'list those paths under "volumes"');
-  // Marathon 0.4.0 lacks `imageVolumes`.
-  if (cluster?.hasObjections === false)
-    throw refusal(
-      "the data in its VOLUME would be lost",
-      `upgrade the cluster. If it has no data, set "x-mesolite: { ${keepKey}: false }"`,
-    );
   // With its first volume, a service stops before its replacement starts. A mistyped image would then cause an outage.
   const stopsFirst = volumes.some(({ persistent, named, mode }) => (persistent ?? named) && mode !== "RO");
   if (!docker || stopsFirst || field(field(service, "x-mesolite"), keepKey)) return true;
@@ -169,15 +154,6 @@ function parameterPaths(service: Node): readonly string[] {
 
 function unless(node: Node | undefined, allowed: unknown): Node | undefined {
   return node && JSON.stringify(jsonOf(node)) !== JSON.stringify(allowed) ? node : undefined;
-}
-
-function automaticScaleOf(service: Node): Node | undefined {
-  const extension = field(service, "x-mesolite");
-  return (
-    unless(field(field(service, "deploy"), "mode"), "replicated") ??
-    unless(field(extension, "onEveryAgent"), false) ??
-    field(extension, "autoscale")
-  );
 }
 
 /** Returns the fields that replace the settings in `x-mesolite` which an app with persistent volumes cannot have. */

@@ -88,7 +88,7 @@ export function convertCompose(input: ComposeInput): Conversion {
     const { cluster, network, localFiles, localPathError, externalVolumes, statSecret } = input;
     if (!loaded) return undefined;
     const converted = convertProject({ ...loaded, cluster, network, localFiles, localPathError, externalVolumes, statSecret });
-    return { ...converted, origin: cluster?.hasObjections ? originOf(loaded, input, converted.secrets) : undefined, input };
+    return { ...converted, origin: cluster && originOf(loaded, input, converted.secrets), input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
 }

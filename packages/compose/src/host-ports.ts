@@ -11,14 +11,14 @@ export interface PortOwner {
 /** SMTP, POP3, IMAP and ManageSieve. Their servers trust and ban clients by their addresses. */
 const mailPorts = [25, 110, 143, 465, 587, 993, 995, 4190];
 
-/** Whether the port is a `hostPort`, which an agent must offer. Releases before 0.4.0 have no other form of `mode: host`. */
+/** Whether the port is a `hostPort`, which an agent must offer. */
 export function isOfferedPort(
   { isOnHost, anyPort, listen: { address = "::", port } }: DeclaredPort,
   { appId, cluster }: PortOwner,
 ): boolean {
   if (!isOnHost || anyPort || address !== "::") return false;
   const isDeployed = cluster?.apps.get(appId)?.container?.portMappings?.some(({ hostPort }) => hostPort === port) === true;
-  return (port >= 31_000 && port <= 32_000) || isDeployed || cluster?.isOlderRelease === true;
+  return (port >= 31_000 && port <= 32_000) || isDeployed;
 }
 
 /** Behind a proxy, a mail or DNS server that trusts private addresses would serve everyone. */

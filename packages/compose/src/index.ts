@@ -8,7 +8,6 @@ export {
   type DeployedApp,
   idSegmentOf,
   type NetworkState,
-  type RoutingState,
 } from "./load-project.ts";
 export type { Listing, LocalEntry, LocalFiles, MountInput, ProjectPath, Upload } from "./local-files.ts";
 export { outlineProject, type ProjectOutline } from "./outline-project.ts";

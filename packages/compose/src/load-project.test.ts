@@ -76,7 +76,6 @@ test("a deployed service stays as it is while its profile is inactive, and is re
     apps: new Map(["/shop/tool", "/shop/gone"].map(deployed)),
     volumes: [],
     images: new Map(),
-    isOlderRelease: false,
   };
   expect(appsOf(text, { cluster })).toEqual([expect.objectContaining({ id: "/shop/web" }), cluster.apps.get("/shop/tool")]);
   const selected = { cluster, environment: { COMPOSE_PROFILES: "b" }, options: { profiles: ["debug"] } };

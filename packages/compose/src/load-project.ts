@@ -33,14 +33,7 @@ export interface NetworkState {
   readonly granted?: readonly string[];
 }
 
-export interface RoutingState {
-  /** Whether Marathon is a release before 0.4.0, which would serve a route without the access rules of `expose`. */
-  readonly ignoresAccessRules?: boolean;
-  /** The ID of an app outside the project that runs Traefik, and can reach a service with its labels. */
-  readonly traefikApp?: string | undefined;
-}
-
-interface ClusterState extends RoutingState {
+interface ClusterState {
   /** The deployed apps of the project, by ID. */
   readonly apps: ReadonlyMap<string, DeployedApp>;
   readonly volumes: readonly Volume[];
@@ -48,10 +41,8 @@ interface ClusterState extends RoutingState {
   readonly images: ReadonlyMap<string, ImageInspection>;
   /** By app ID. */
   readonly pins?: ReadonlyMap<string, ImagePin>;
-  /** Whether Marathon is a release before 0.4.0, which has no named volumes. */
-  readonly isOlderRelease: boolean;
-  /** Whether Marathon checks changes itself, which release 0.4.0 does not. */
-  readonly hasObjections?: boolean;
+  /** The ID of an app outside the project that runs Traefik, and can reach a service with its labels. */
+  readonly traefikApp?: string | undefined;
 }
 
 /** Everything that a conversion depends on. */

@@ -61,6 +61,6 @@ test.each([
   expect([reference, labels, warning !== undefined]).toEqual(["a", { MESOLITE_IMAGE_ID: after }, warns]);
 });
 
-test("with an older Marathon, each launch pulls", async () => {
+test("without an inspection, each launch pulls", async () => {
   expect(await pinImage("a", "always", undefined, async () => undefined)).toMatchObject({ reference: "a", forcePull: true });
 });

@@ -5,7 +5,7 @@ import type { ImagePin } from "./image-pin.ts";
 import type { DeployedApp } from "./load-project.ts";
 import type { PullPolicy } from "./service-image.ts";
 
-/** Returns undefined if Marathon has no such route, or rejects the app. @param isFresh pull even if an agent has the image */
+/** Returns undefined if Marathon rejects the app. @param isFresh pull even if an agent has the image */
 export type Inspect = (reference: string, isFresh?: boolean) => Promise<ImageInspection | undefined>;
 
 export interface PinnedImage extends ImagePin {
@@ -44,9 +44,9 @@ export async function pinImage(
     return pulled.image.id === label
       ? { ...kept, inspection: pulled }
       : { reference: `${name}@${pulled.image.digest}`, inspection: pulled };
-  // A Marathon or agent before 0.4.0 reports no digest, so each launch has to pull.
+  // Without a digest or a list of copies, nothing identifies the image, so each launch has to pull.
   if (pulled?.image || !found.copies) return { ...kept, forcePull: policy === "always" };
-  // A service that an older release deployed is pinned when its registry is available again.
+  // A service that was deployed without a pin is pinned when its registry is available again.
   if (pulled && found.image.digest && current === name && label === undefined)
     return { ...kept, forcePull: forcePullImage, ...stale };
   return {

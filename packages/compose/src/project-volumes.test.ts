@@ -9,15 +9,13 @@ interface Cluster {
   readonly apps?: readonly App[];
   readonly volumes?: readonly Partial<Volume>[];
   readonly images?: Readonly<Record<string, ImageInspection>>;
-  readonly isOlderRelease?: boolean;
 }
 
-function on(text: string, { apps = [], volumes = [], images = {}, isOlderRelease = false }: Cluster = {}) {
+function on(text: string, { apps = [], volumes = [], images = {} }: Cluster = {}) {
   const cluster = {
     apps: new Map(apps.map((app) => [app.id, app])),
     volumes: volumes as Volume[],
     images: new Map(Object.entries(images)),
-    isOlderRelease,
   };
   const { project, problems } = converted(text, { cluster });
   const result = (project?.group.apps ?? []) as readonly App[];
@@ -61,9 +59,8 @@ describe("a top-level volume", () => {
     expect(on(text, { volumes: [{ name: "/shop/media" }] }).volumes[0]).toMatchObject([{ named: { name: "/shop/media" } }]);
   });
 
-  test("cannot be shared with perReplica, or on an older cluster", () => {
+  test("cannot be shared with perReplica", () => {
     expect(on(two("{ x-mesolite: { perReplica: true } }")).problems).toContain('remove "perReplica" to share it');
-    expect(on(two("{}"), { isOlderRelease: true }).problems).toContain("upgrade the cluster to share it");
   });
 });
 
@@ -76,11 +73,9 @@ describe("a project that 4ebc1bbc deployed", () => {
   const volumes = [data, spool, { ...spool, id: "v3" }];
   const renamed = text.replace("  db:", "  pg:");
 
-  test.each<[string, Cluster]>([
-    ["the volumes cover those of the images", { apps, volumes, images: { "/shop/db": found("/data"), "/shop/cache": failed } }],
-    ["the cluster still runs that release", { isOlderRelease: true }],
-  ])("keeps its volumes if %s", (_, cluster) => {
-    expect(on(text, cluster).apps).toEqual(cluster.isOlderRelease ? apps : upgraded);
+  test("keeps its volumes if they cover those of the images", () => {
+    const cluster = { apps, volumes, images: { "/shop/db": found("/data"), "/shop/cache": failed } };
+    expect(on(text, cluster).apps).toEqual(upgraded);
     expect(on(text, cluster).handovers).toEqual([]);
   });
 

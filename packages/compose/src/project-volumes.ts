@@ -51,9 +51,9 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
   const sources = latestOf(earlier);
   const [from] = sources;
 
-  if (cluster?.isOlderRelease || (perReplica ?? (isOwn && second === undefined))) {
-    const remedy = perReplica ? 'remove "perReplica"' : "upgrade the cluster";
-    if (second !== undefined) throw new InvalidValue(declaration, `${user} and ${second} both mount it; ${remedy} to share it`);
+  if (perReplica ?? (isOwn && second === undefined)) {
+    if (second !== undefined)
+      throw new InvalidValue(declaration, `${user} and ${second} both mount it; remove "perReplica" to share it`);
     const unused = isOwn ? undefined : (from ?? named);
     if (unused)
       problems.warn(

@@ -13,7 +13,7 @@ const convert = (ports: string, more: Surroundings = {}) =>
     { network: {}, ...more },
   );
 
-function planned(ports: string, plan: PlannedPort[] | undefined, more?: Surroundings): [unknown, string[]] {
+function planned(ports: string, plan: PlannedPort[], more?: Surroundings): [unknown, string[]] {
   const { apps, problems } = withPlannedPorts(convert(ports, more).project!, plan);
   return [apps[0]?.["expose"], problems.map(problemLine)];
 }
@@ -48,14 +48,9 @@ test("each difference from the file is reported at its line", () => {
   ]);
 });
 
-test("an older Marathon gets only the ports that it knows", () => {
-  const [expose, problems] = planned("80:80 127.0.0.1:81:81 443:443 82:82/udp 83:83", undefined);
-  expect([expose, problems.length]).toMatchObject([[{ host: "*" }, { listenPort: 83 }], 3]);
-});
-
 test("a port without a host number stays private if it was deployed so", () => {
   const apps = new Map([["/shop/web", convert("5432").project!.group.apps[0] as never]]);
-  const cluster = { apps, volumes: [], images: new Map(), isOlderRelease: false };
+  const cluster = { apps, volumes: [], images: new Map() };
   expect(planned("5432", [{ listen: "25432" }], { cluster })).toEqual([undefined, [expect.stringContaining("keeps it private")]]);
 });
 
@@ -81,6 +76,6 @@ test("mail ports, port 53 and ports with mode: host bypass the proxies", () => {
 
 test("a mail port that is deployed on all machines stays there, with a warning", () => {
   const apps = new Map([["/shop/web", { ...convert("25:25").project!.group.apps[0], expose: [{ listenPort: 25 }] } as never]]);
-  const cluster = { apps, volumes: [], images: new Map(), isOlderRelease: false };
+  const cluster = { apps, volumes: [], images: new Map() };
   expect(planned("25:25", [{ listen: "25" }], { cluster })[1]).toEqual([expect.stringContaining('add "mode: host"')]);
 });

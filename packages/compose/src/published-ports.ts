@@ -11,6 +11,7 @@ import {
   type PlannedPort,
   type PortRequest,
 } from "@mesolite/api";
+import { must } from "@mesolite/base";
 import { type DeclaredPort, declaredPortsOf, portName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { isOfferedPort, needsClientAddress, type PortOwner, wantsDirect } from "./host-ports.ts";
@@ -122,18 +123,18 @@ export function positionOfPort(
 
 /**
  * Returns the apps with the ports that the cluster has planned, and a warning for each port that differs from the file.
- * @param plan the response to `portRequestsOf`, or undefined if Marathon is too old to give one
+ * @param plan the response to `portRequestsOf`
  */
 export function withPlannedPorts(
   project: Converted,
-  plan: readonly PlannedPort[] | undefined,
+  plan: readonly PlannedPort[],
 ): { readonly apps: readonly Fields[]; readonly problems: readonly Problem[] } {
   const problems = new Problems();
   warnOfHostNetwork(project, problems);
   const exposures = new Map<unknown, readonly Exposure[]>();
   for (const [i, port] of publishedPortsOf(project).entries()) {
     const { appId, node, target, protocol } = port;
-    const planned = keptPrivate(port, project) ?? plan?.[i] ?? withoutPlan(port);
+    const planned = keptPrivate(port, project) ?? must(plan[i], "a planned port");
     const listen = planned.listen === undefined ? undefined : parseListen(planned.listen);
     exposures.set(appId, [...(exposures.get(appId) ?? []), ...(listen ? [exposureOf(listen, target, planned)] : [])]);
     const [wanted, { conflict }] = [listenText(port.listen), planned];
@@ -164,7 +165,7 @@ function hiddenClientText({ target, listen, isOnHost }: DeclaredPort, isImpossib
   if (!isImpossible) return `${effect}. To open the port only on the service's machine, add "mode: host"`;
   if (isOnHost && [80, 443].includes(listen.port))
     return `${effect}, because the proxies have this port. An administrator can free it with "mesolite config set ${proxyPortSettings}"`;
-  return `${effect}. To avoid that, publish a single port without an address, on a cluster of this release`;
+  return `${effect}. To avoid that, publish a single port without an address`;
 }
 
 const proxyPortSettings = "proxy.port=8880 proxy.https_port=8843";
@@ -203,18 +204,4 @@ function keptPrivate({ appId, target, anyPort, listen }: PublishedPort, { input 
   const isExposed = [deployed?.expose ?? []].flat().some(({ port }) => port === portName(target));
   if (!anyPort || !isMapped || isExposed || isLoopbackAddress(listen.address)) return undefined;
   return { conflict: 'the deployed service keeps it private. Add a host port to publish it, or move it to "expose"' };
-}
-
-/** The default ports of the daemons. A Marathon before 0.4.0 accepts them, although its proxies may be unable to open them. */
-const daemonPorts = [22, 53, 5050, 5051, 8000, 8080, 8123, 8443, 8444, 9090];
-
-function withoutPlan({ listen, anyPort }: PublishedPort): PlannedPort {
-  if (anyPort || !isPlainPort(listen) || listen.port === 443)
-    return { conflict: "the cluster runs an older release. Upgrade it" };
-  const doubt = `${listen.port} may belong to a daemon, and this older cluster does not report whether it has opened the port`;
-  return {
-    listen: listenText(listen),
-    isRoute: listen.port === 80,
-    conflict: daemonPorts.includes(listen.port) ? doubt : undefined,
-  };
 }

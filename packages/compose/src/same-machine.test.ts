@@ -5,7 +5,7 @@ const socket = "volumes: [/var/run/docker.sock:/tmp/docker.sock]";
 const appsOf = (edge: string, web: string, state: object = {}) =>
   converted(`services:\n  edge: { image: a, ${edge} }\n  web: { image: a, ${web} }\n  db: { image: a }`, {
     network: {},
-    cluster: { apps: new Map(), volumes: [], images: new Map(), isOlderRelease: false, ...state },
+    cluster: { apps: new Map(), volumes: [], images: new Map(), ...state },
   }).project!.group.apps;
 const together = (apps: readonly object[]) => apps.map((app) => JSON.stringify(app).includes("same-machine"));
 
@@ -23,6 +23,5 @@ test("a deployed project keeps its placement", () => {
   const deployed = (edge: string) => ({ apps: new Map(appsOf(edge, "").map((app) => [app["id"], app])) });
   expect(appsOf(socket, "", deployed(socket))).toEqual(appsOf(socket, ""));
   const volumes = ["a", "b"].map((agentId) => ({ appId: `/shop/${agentId}`, agentId }));
-  for (const state of [deployed(""), { volumes }, { isOlderRelease: true }])
-    expect(together(appsOf(socket, "", state))).toEqual([false, false, false]);
+  for (const state of [deployed(""), { volumes }]) expect(together(appsOf(socket, "", state))).toEqual([false, false, false]);
 });

@@ -33,5 +33,5 @@ function mayBeSpread({ id, cluster }: Project): boolean {
   if (cluster.apps.size > 0)
     return ![...cluster.apps.values()].some(({ container }) => container?.volumes?.some(({ named }) => named?.name === name));
   const agents = new Set(cluster.volumes.filter(({ appId }) => appId.startsWith(`${id}/`)).map(({ agentId }) => agentId));
-  return cluster.isOlderRelease || agents.size > 1;
+  return agents.size > 1;
 }

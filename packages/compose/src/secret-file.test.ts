@@ -16,7 +16,7 @@ function convert(options: object, local: AppVolume["secretFile"], deployed?: Dep
     environment: {},
     readFile: (path) => (path === "key.txt" ? ok(Buffer.from("abc")) : undefined),
     statSecret: local && ((path) => (path === "/src/key.txt" ? local : undefined)),
-    cluster: { apps: new Map(deployed ? [[deployed.id, deployed]] : []), volumes: [], images: new Map(), isOlderRelease: false },
+    cluster: { apps: new Map(deployed ? [[deployed.id, deployed]] : []), volumes: [], images: new Map() },
   });
   const app = project!.group.apps[0] as unknown as DeployedApp;
   return { app, file: app.container?.volumes?.[0]?.secretFile, problems: problems.map(problemLine).join("\n") };

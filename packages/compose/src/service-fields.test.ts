@@ -11,7 +11,7 @@ function convert(services: readonly string[], ...deployed: object[]) {
   const text = `services:\n${services.map((keys, i) => `  s${i}: { image: a, ${keys} }`).join("\n")}`;
   const { project, problems } = converted(text, {
     network: {},
-    cluster: { apps, volumes: [], images: new Map(), isOlderRelease: false },
+    cluster: { apps, volumes: [], images: new Map() },
   });
   return { apps: project?.group.apps ?? [], problems: problems.join() };
 }

@@ -37,16 +37,12 @@ export function healthCheckOf(service: Node, appId: string, { cluster, problems 
   const retries = optionalField(check, "retries", countOf) || inherited?.retries || 3;
   // Marathon runs `exec` with quoted words without a shell, which some images lack.
   const value = (kind === "CMD" ? ["exec", ...words.map(shellQuoted)] : words).join(" ");
-  const common: CommandCheck = {
+  return {
     protocol: "COMMAND",
     command: { value },
     intervalSeconds,
     timeoutSeconds: seconds("timeout", inherited?.timeoutSeconds) ?? 30,
     maxConsecutiveFailures: retries,
-  };
-  if (cluster?.isOlderRelease) return { ...common, delaySeconds: startInterval, gracePeriodSeconds: startPeriod };
-  return {
-    ...common,
     delaySeconds: 0,
     startIntervalSeconds: databaseClient.test(value) ? (startPeriod ? startInterval : intervalSeconds) : 0.5,
     // Docker reports a container as starting until its retries are used up.

@@ -9,7 +9,7 @@ function convert(a: string, b = "", cluster?: Surroundings["cluster"]) {
 }
 
 function clusterWith(inspection: ImageInspection): NonNullable<Surroundings["cluster"]> {
-  return { apps: new Map(), volumes: [], images: new Map([["/shop/a", inspection]]), isOlderRelease: false };
+  return { apps: new Map(), volumes: [], images: new Map([["/shop/a", inspection]]) };
 }
 
 const awaits = "depends_on: { a: { condition: service_completed_successfully } }";
@@ -55,14 +55,6 @@ test.each([
 ])("{%s} beside {%s} has no check", (own, other) => {
   const { a } = convert(own, other, checked);
   expect([a["id"], a["healthChecks"]]).toEqual(["/shop/a", undefined]);
-});
-
-test("an older Marathon gets no new fields, and no migration", () => {
-  const older = { ...checked, isOlderRelease: true };
-  const { a, b, problems } = convert("restart: no", "depends_on: [a]", older);
-  expect(JSON.stringify([a, b])).not.toMatch(/lifecycle|dependencyOptions|keepUntilHealthy/);
-  expect(problems.join()).toContain("restarted whenever it exits");
-  expect(convert("", awaits, older).problems.join()).toContain("upgrade the cluster");
 });
 
 test.each(["restart: sometimes", "depends_on: { b: { condition: up } }"])("rejects %s", (text) => {

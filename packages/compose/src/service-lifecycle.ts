@@ -51,7 +51,7 @@ export function lifecycleOf(name: string, service: Node, project: Project, impli
       ...restart,
       ...(check && { healthChecks: [check] }),
       ...(dependencies.length > 0 && { dependencies: dependencies.map(([other]) => idOf(other)) }),
-      ...(options.length > 0 && !isOverridden && !cluster?.isOlderRelease && { dependencyOptions: Object.fromEntries(options) }),
+      ...(options.length > 0 && !isOverridden && { dependencyOptions: Object.fromEntries(options) }),
     },
     check,
     dependencies: dependencies.flatMap(([other]) => (migrationsOf(project).has(other) ? [] : other)),
@@ -73,11 +73,7 @@ function restartFieldsOf(name: string, service: Node, project: Project): AppInpu
     return { lifecycle: "once", backoffSeconds, ...(node && maxRetries === undefined ? migrationRetries : { maxRetries }) };
   if (isAlways) return { backoffSeconds };
   const isGlobal = optionalField(field(service, "deploy"), "mode", textOf) === "global";
-  const obstacle = project.cluster?.isOlderRelease
-    ? "this release of Marathon"
-    : isGlobal
-      ? "the global mode"
-      : ["onEveryAgent", "autoscale", "instanceNumbers"].find(isSet);
+  const obstacle = isGlobal ? "the global mode" : ["onEveryAgent", "autoscale", "instanceNumbers"].find(isSet);
   if (obstacle === undefined) return { lifecycle: "untilDone", maxRetries, backoffSeconds };
   if (node) project.problems.warn(node, `ignored; with ${obstacle}, a service is restarted whenever it exits`);
   return {};
@@ -148,14 +144,12 @@ function dependenciesOf(service: Node, project: Project, implied: readonly strin
   return found;
 }
 
-function optionsOf(options: Node | undefined, { cluster, problems }: Project): DependencyOptions {
-  warnOfOtherKeys(options, ["condition", "required", ...(cluster?.isOlderRelease ? [] : ["restart"])], problems);
+function optionsOf(options: Node | undefined, { problems }: Project): DependencyOptions {
+  warnOfOtherKeys(options, ["condition", "required", "restart"], problems);
   const node = field(options, "condition");
   const condition = node ? textOf(node) : "service_started";
   if (node && !["service_started", "service_healthy", completed].includes(condition))
     problems.error(node, `must be service_started, service_healthy or ${completed}`);
-  if (node && condition === completed && cluster?.isOlderRelease)
-    problems.error(node, "this release of Marathon cannot wait for a service to complete; upgrade the cluster");
   return {
     ...(condition === "service_started" && { condition: "started" }),
     ...(optionalField(options, "required", booleanOf) === false && { required: false }),

@@ -307,7 +307,7 @@ function localFile(
   if (!content?.ok || content.value.length > maxSecretBytes)
     throw new InvalidValue(
       node,
-      `the agents cannot mount the local path ${source}. Upgrade the cluster, or start Marathon with --artifact_store. Until then, only an existing file of up to 64 KiB is copied, if it is mounted with ":ro"`,
+      `the agents cannot mount the local path ${source}. Start Marathon with --artifact_store. Until then, only an existing file of up to 64 KiB is copied, if it is mounted with ":ro"`,
     );
   // The digest distinguishes files with the same name. It does not depend on the working directory.
   const digest = createHash("sha256").update(posix.normalize(source)).digest("hex").slice(0, 8);

@@ -45,16 +45,13 @@ function serviceNamedBy(node: Node, { name: projectName, services, root }: Proje
 
 /** Returns the app fields of a service that joins another one, or that has a schedule. @throws InvalidValue */
 export function sidecarFieldsOf(service: Node, project: Project): object {
-  const { cluster, problems } = project;
+  const { problems } = project;
   const schedule = field(field(service, "x-mesolite"), "schedule");
   const shared = Object.entries(namespaces).flatMap(([key, namespace]) => {
     const owner = namespaceOwnerOf(service, key, project);
     return owner ? { namespace, node: field(service, key)!, name: owner[0], mode: optionalField(owner[1], key, textOf) } : [];
   });
   const [first] = shared;
-  const used = first?.node ?? schedule;
-  if (used && cluster?.isOlderRelease)
-    throw new InvalidValue(used, "this release of Marathon does not support it; upgrade the cluster");
   const count = schedule && { instances: 0 };
   if (!first) return count ?? {};
   for (const { name, node, namespace, mode } of shared) {

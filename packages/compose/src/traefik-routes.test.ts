@@ -22,7 +22,7 @@ function convert(
 
 function clusterWith(fields: object, apps: ConvertedProject["group"]["apps"] = []): Surroundings {
   const deployed = new Map(apps.map((app) => [String(app["id"]), app as never]));
-  return { cluster: { apps: deployed, volumes: [], images: new Map(), isOlderRelease: false, ...fields } };
+  return { cluster: { apps: deployed, volumes: [], images: new Map(), ...fields } };
 }
 
 const site = "r.site.rule=Host(`a.test`)";
@@ -129,7 +129,7 @@ test("keeps published ports beside the routes, except a port 80 that would bypas
   const { project, expose, said } = convert(`${using} ; ${office}`, "    ports: [80:80, 2222:2222]");
   expect(expose).toMatchObject([{ listenPort: 2222 }, { ...route, allow }]);
   expect(said).toContain("port 80 is not published");
-  expect(withPlannedPorts(project, undefined).apps[0]?.["expose"]).toEqual(expose);
+  expect(withPlannedPorts(project, [{ listen: "80", isRoute: true }, { listen: "2222" }]).apps[0]?.["expose"]).toEqual(expose);
 });
 
 test("stores the users of basicAuth, and maps the port of the service that forwardAuth names", () => {
@@ -164,8 +164,7 @@ describe("the labels are left alone", () => {
     expect([project.group, expose, said]).toEqual([group, undefined, expect.stringContaining("deployed without")]);
   });
 
-  test("on a cluster that would ignore access rules, and in a disabled service", () => {
-    expect(convert(site, choice(true), clusterWith({ ignoresAccessRules: true })).expose).toBeUndefined();
+  test("in a disabled service", () => {
     expect(convert(`${site} ; traefik.enable=false`)).toMatchObject({ expose: undefined, said: "" });
   });
 

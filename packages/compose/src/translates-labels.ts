@@ -14,21 +14,15 @@ export function isTraefikImage(image: string): boolean {
 
 /** @throws InvalidValue */
 export function translatesLabels(services: readonly RoutedService[], project: Project): boolean {
-  const { root, cluster, localFiles, problems } = project;
+  const { root, localFiles, problems } = project;
   const choice = optionalField(field(root, "x-mesolite"), traefikLabelsKey, booleanOf);
   const [first] = services.flatMap(traefikLabelsOf);
   // A deferred conversion is repeated when the cluster is known.
   if (!first || choice === false || localFiles === "deferred") return false;
-  const reason = cluster?.ignoresAccessRules
-    ? "the cluster runs an older release"
-    : choice
-      ? undefined
-      : obstacleOf(services, project);
+  const reason = choice ? undefined : obstacleOf(services, project);
   if (reason === undefined) return true;
-  const advice = cluster?.ignoresAccessRules
-    ? ""
-    : `. To choose, set the top-level key x-mesolite.${traefikLabelsKey} to true or false`;
-  problems.warn(first.position, `Traefik's labels are not translated into routes, because ${reason}${advice}`);
+  const advice = `To choose, set the top-level key x-mesolite.${traefikLabelsKey} to true or false`;
+  problems.warn(first.position, `Traefik's labels are not translated into routes, because ${reason}. ${advice}`);
   return false;
 }
 

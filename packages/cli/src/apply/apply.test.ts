@@ -13,14 +13,14 @@ afterEach(() => {
 
 type Answer = readonly [status: number, body: unknown, headers?: Record<string, string>];
 
-const probe = "PUT /v2/groups?dryRun=true";
+const probe = "GET /v2/info?embed=hasObjections";
 
 /**
  * Starts a mock Marathon with responses keyed by method and path. It has no dry runs unless `given` adds them.
  * @returns its address and the requests it received, except for those about its version
  */
 async function marathon(given: Readonly<Record<string, () => Answer>>) {
-  const answers: typeof given = { [probe]: () => [200, { steps: [] }], ...given };
+  const answers: typeof given = { [probe]: () => [200, { buildref: "9a3f" }], ...given };
   const requests: string[] = [];
   const url = await serve((request, response) => {
     const route = `${request.method} ${request.url}`;
@@ -76,7 +76,6 @@ test.each([
   expect(printedErrors()).toBe("/web runs at node-a:31000,31001\n");
   expect(warned()).toContain("did you mean mem?");
   expect(requests).toEqual([
-    probe,
     put,
     "GET /v2/deployments?embed=waitsFor",
     "GET /v2/apps::summary",
@@ -137,7 +136,7 @@ test("fails if instances still run an earlier definition", async () => {
 test("reports the errors of all files and sends nothing", async () => {
   const dry = (id: string) => `PUT /v2/apps/${id}?partialUpdate=false&dryRun=true`;
   const { url, requests } = await marathon({
-    [probe]: () => [200, { apps: [], steps: [] }],
+    [probe]: () => [200, { hasObjections: true }],
     [dry("web")]: () => [200, { apps: [], steps: [], deployments: [] }],
     [dry("a")]: () => [422, { message: "first" }],
     [dry("b")]: () => [422, { message: "second" }],
@@ -199,9 +198,10 @@ test.each<[string, string, string, Answer, RegExp]>([
 test("sends none of the files if another deployment locks the apps of one", async () => {
   const plan = { steps: [], deployments: [], apps: [] };
   const { url, requests } = await marathon({
-    [probe]: () => [200, plan],
+    [probe]: () => [200, { hasObjections: true }],
     [`${put}&dryRun=true`]: () => [200, plan],
     "PUT /v2/apps/db?partialUpdate=false&dryRun=true": () => [200, { ...plan, deployments: [{ id: "d" }] }],
+    "POST /v2/apply?dryRun=true": () => [200, { ...plan, deployments: [{ id: "d" }] }],
   });
   const files = [file(web), file('{"id":"/db","cmd":"sleep 1"}')];
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
@@ -215,10 +215,10 @@ test("reads a UTF-16 file from Windows, and rejects a legacy encoding instead of
   const { url, requests } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
   output("stdout");
   await apply([file(Buffer.from(`\uFEFF${json}`, "utf16le"))], { ...options, wait: false, marathon: url });
-  expect(requests).toEqual([probe, put]);
+  expect(requests).toEqual([put]);
   const old = apply([file(Buffer.from(json, "latin1"))], { ...options, marathon: url });
   await expect(old).rejects.toThrow(/Cannot read .*app\.json: line 1, column 35: invalid UTF-8 character/);
-  expect(requests).toEqual([probe, put]);
+  expect(requests).toEqual([put]);
 });
 
 test("names a missing file and an unreachable Marathon", async () => {
@@ -235,7 +235,7 @@ test("fails if the deployment was rolled back, even if the instance count is unc
     apps: [{ id: "/web", change: "update", differences: [], restarts: true, start: 1, stop: 1, keep: 0 }],
   };
   const { url } = await marathon({
-    [probe]: () => [200, unchanged],
+    [probe]: () => [200, { hasObjections: true }],
     [`${put}&dryRun=true`]: () => [200, differs],
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, []],
@@ -254,7 +254,7 @@ test("shows the changes of all files before sending any, and sends none if one i
   const created = { id: "/web", change: "create", differences: [], restarts: false, start: 1, stop: 0, keep: 0 };
   const forecast = { steps: [], deployments: [], apps: [created] };
   const plans = {
-    [probe]: () => [200, { ...forecast, apps: [] }] as const,
+    [probe]: () => [200, { hasObjections: true }] as const,
     [`${put}&dryRun=true`]: () => [200, forecast] as const,
   };
   const { url, requests } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
@@ -266,25 +266,25 @@ test("shows the changes of all files before sending any, and sends none if one i
 });
 
 test.each([
-  ["Mesolite plans the change", 200, true],
-  ["Apache Marathon gets no dry run", 404, false],
-])("for a caller who may not change the root group, %s", async (_, status, isPlanned) => {
+  ["Mesolite plans the change", [200, { hasObjections: true }], true],
+  ["Apache Marathon gets no dry run", [200, { buildref: "9a3f" }], false],
+  ["Apache Marathon may hide its version from the caller", [403, { message: "not authorized" }], false],
+] as const)("%s", async (_, info, isPlanned) => {
   output("stdout");
   const { url, requests } = await marathon({
-    [probe]: () => [403, { message: "not authorized" }],
-    "GET /v2/openapi.json": () => [status, { paths: {} }],
+    [probe]: () => info,
     [`${put}&dryRun=true`]: () => [200, { steps: [], deployments: [], apps: [] }],
     [put]: () => [200, { deploymentId: "d" }],
   });
   await apply([file(web)], { ...options, wait: false, marathon: url });
-  expect(requests.slice(2)).toEqual(isPlanned ? [`${put}&dryRun=true`, put] : [put]);
+  expect(requests).toEqual(isPlanned ? [`${put}&dryRun=true`, put] : [put]);
 });
 
 test("a change of a group's settings is shown by apply and diff", async () => {
   const printed = output("stdout");
   const groups = [{ id: "/batch", change: "update", differences: [{ path: "/enforceRole", before: false, after: true }] }];
   const { url } = await marathon({
-    [probe]: () => [200, { apps: [] }],
+    [probe]: () => [200, { hasObjections: true }],
     "PUT /v2/groups/batch?dryRun=true": () => [200, { steps: [], deployments: [], apps: [], groups }],
     "PUT /v2/groups/batch": () => [200, { deploymentId: "d" }],
   });

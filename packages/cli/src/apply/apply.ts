@@ -2,7 +2,6 @@ import type { ApplyResult, DeploymentResult, Job } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, lockedText, marathonAt, readAhead } from "../cluster/request.ts";
-import { storeSecrets } from "../compose/deploy-project.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
 import { pathsReport } from "../files/paths-report.ts";
 import { checkPlacedUploads, uploadFiles } from "../files/upload-files.ts";
@@ -66,8 +65,6 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
   await uploadFiles(definitions, options);
   const projects = definitions.flatMap(({ project }) => project ?? []);
   for (const project of projects) await pushImages(project, marathon);
-  for (const { definition, parts = [definition], release } of requests)
-    for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
   const started: StartedRequest[] = [];
   const isUnchanged = projects.length > 0 && requests.every(({ forecast }) => forecast?.apps.length === 0);
   const inProgress = options.wait && isUnchanged ? bestEffort(marathonAt(marathon).deployments.list()) : undefined;
@@ -89,7 +86,7 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
       });
     } else await print(`${savedText(response)}\n`);
   }
-  const listed = projects.some(({ origin }) => origin) ? bestEffort(marathonAt(marathon).projects.list()) : undefined;
+  const listed = projects.length > 0 ? bestEffort(marathonAt(marathon).projects.list()) : undefined;
   const isOurs = (id: string): boolean => definitions.some(({ route }) => route?.isOurs(id));
   const isSettled =
     started.every(({ parts }) => parts.every(({ deploymentId }) => deploymentId === undefined)) &&
@@ -203,14 +200,13 @@ async function printPlans(
   // A lock is reported together with an outage, because --force overrides both.
   if (refusals.length > 0 || (errors.length > 0 && objections.length === 0))
     throw new CommandError([...errors, ...rest].join("\n"));
-  for (const { definition, parts = [definition], release, forecast } of requests) {
+  for (const { definition, parts = [definition], forecast } of requests) {
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];
     const secrets = forecast.secrets ?? [];
     const unchanged = parts.filter(
       ({ route, project }) =>
         !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)) &&
-        // A Marathon before 0.4.0 cannot tell whether a secret changes.
-        !project?.secrets.some(({ name }) => !release || secrets.some((secret) => secret.name === name)),
+        !project?.secrets.some(({ name }) => secrets.some((secret) => secret.name === name)),
     );
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
     await print(originReport(forecast));

@@ -1,7 +1,7 @@
 import type { Deployment } from "@mesolite/api";
 import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 
-/** The deployments in progress. Apache Marathon ignores `embed`, and Mesolite before 0.1.0 of 2026-12-29 omits `pausedApps`. */
+/** The deployments in progress. Apache Marathon ignores `embed`. */
 export async function listDeployments(marathon: string): Promise<readonly Deployment[]> {
   return (await optional(marathonAt(marathon).deployments.list({ embed: ["waitsFor"] }))) ?? [];
 }

@@ -31,10 +31,12 @@ async function setUp(change: string, outcome = "succeeded") {
       const { method, url = "" } = request;
       const reply = (json: object, status = 200): void => void response.writeHead(status).end(JSON.stringify(json));
       if (url.startsWith("/v2/images")) return reply({ state: "found", image: { volumes: [] } });
-      if (url.includes("dryRun")) return reply({ steps: [], apps: [], deployments: [], secrets: [secret] });
+      if (url.includes("dryRun")) return reply({ steps: [], apps: [], deployments: [], secrets: [secret], objections: [] });
       if (url === "/v2/releases/shop") return reply({ releases: [release], rollbackTarget: 1 });
       if (method === "GET")
-        return /^\/v2\/(info|groups)/.test(url) ? reply({ id: "/shop", marathon_config: {} }) : reply({}, 404);
+        return /^\/v2\/(info|groups)/.test(url)
+          ? reply({ id: "/shop", marathon_config: {}, hasObjections: true })
+          : reply({}, 404);
       bodies.push(JSON.parse(body));
       writes.push([url, (JSON.parse(body) as { secrets?: unknown }).secrets]);
       return reply({ version: "v", deploymentIds: ["d"] });
@@ -69,16 +71,16 @@ test("a generated secret is random, and is sent only as an initial value", async
 test("apply sends a project and its secrets in one request, and reports the change without the value", async () => {
   const { path, writes, output, options } = await setUp("update");
   await apply([path], options);
-  expect(writes).toEqual([["/v2/releases", { "shop/key": { base64: "YWJj" }, "team/token": {} }]]);
+  expect(writes).toEqual([["/v2/releases?enforce=true", { "shop/key": { base64: "YWJj" }, "team/token": {} }]]);
   expect(output()).toContain("Secret shop/key: a new value replaces the one that ann set on 2026-03-01 at 09:30 UTC");
   expect(output()).toContain('Release 2 of /shop succeeded. To return to release 1, run "mesolite rollback /shop"');
   expect(output().replaceAll(path, "")).not.toMatch(/nothing to change|abc|YWJj/);
 });
 
-test("apply fails with its release, whose secret Marathon 0.4.0 keeps", async () => {
+test("apply fails with its release, and says what becomes of its secret", async () => {
   const { path, stderr, options } = await setUp("update", "failed");
   await expect(apply([path], options)).rejects.toThrow("Release 2 of /shop failed: too slow");
-  expect(stderr).toHaveBeenCalledWith(expect.stringContaining("Secret shop/key keeps its NEW value"));
+  expect(stderr).toHaveBeenCalledWith(expect.stringContaining("Secret shop/key keeps its previous value"));
 });
 
 test("diff reports an outdated file as a difference", async () => {
@@ -90,7 +92,7 @@ test("diff reports an outdated file as a difference", async () => {
 test("the rollback of a group names its target, and the secrets that stay", async () => {
   const { writes, output, options } = await setUp("update");
   await rollBack("shop", options);
-  expect(writes).toEqual([["/v2/releases/shop/rollback?to=1", undefined]]);
+  expect(writes).toEqual([["/v2/releases/shop/rollback?enforce=true&to=1", undefined]]);
   expect(output()).toContain("Secret shop/key keeps its current value");
   await expect(rollBack("shop", { ...options, to: "2026-03-01" })).rejects.toThrow("must be the number of a release");
 });

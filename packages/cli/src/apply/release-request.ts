@@ -4,15 +4,13 @@ import type { Definition } from "./read-definitions.ts";
 import { identifyCheckout } from "../compose/identify-checkout.ts";
 
 /**
- * Returns a request that also carries the secrets and origins of the Compose projects, so that Marathon stores everything or nothing. Returns
- * undefined if the definitions need no more than their own route.
+ * Returns a request that also carries the secrets and origins of the Compose projects, so that Marathon stores everything or
+ * nothing. Returns undefined if no definition is a project.
  */
 export function releaseRequestOf(file: string, parts: readonly Definition[]): Definition | undefined {
   const projects = parts.flatMap(({ project }) => project ?? []);
+  if (projects.length === 0) return undefined;
   const { secrets, generated } = releaseSecretsOf(projects);
-  // A Marathon before 0.5.0 rejects this field, and so replaces no password.
-  const initial = generated.length > 0 ? `,"initialSecrets":${JSON.stringify(generated)}` : "";
-  const keep = projects.flatMap(({ inactive }) => inactive);
   const origins = projects.flatMap(({ group, origin }) =>
     origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory) }] as const] : [],
   );
@@ -20,13 +18,16 @@ export function releaseRequestOf(file: string, parts: readonly Definition[]): De
     copies: projects.flatMap(({ handovers }) => handovers.map(({ from, to }) => ({ from: from.id, to }))),
     isolateLater: projects.flatMap(({ input }) => input.network?.isolateLater ?? []),
   };
-  // Marathon 0.4.0 rejects these fields. Its projects have no origin.
-  const described =
-    origins.length > 0 ? `,${JSON.stringify({ projects: Object.fromEntries(origins), ...steps }).slice(1, -1)}` : "";
-  if (secrets.size + keep.length + origins.length === 0) return undefined;
+  const fields = JSON.stringify({
+    keep: projects.flatMap(({ inactive }) => inactive),
+    secrets: Object.fromEntries(secrets),
+    initialSecrets: generated,
+    projects: Object.fromEntries(origins),
+    ...steps,
+  });
   return {
     file,
-    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}${initial}${described}}`,
+    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],${fields.slice(1)}`,
     route: {
       path: "/v2/releases",
       method: "POST",

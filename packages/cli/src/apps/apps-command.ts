@@ -38,7 +38,7 @@ async function appListing(name: string | undefined, { marathon }: Addresses): Pr
   const apps = await optional(marathonAt(marathon).apps.summaries({ app: id }));
   if (!apps)
     throw new CommandError(
-      'This Marathon cannot list the state of its apps: it is Apache Marathon, or an older release of Mesolite. Run "mesolite ps" to list the tasks',
+      'This Marathon cannot list the state of its apps: it is Apache Marathon. Run "mesolite ps" to list the tasks',
     );
   if (apps.length === 0 && id !== "/") throw new CommandError(`No app or pod matches ${id}. Run "mesolite apps" to list them`);
   const named = apps.find((app) => app.id === id);

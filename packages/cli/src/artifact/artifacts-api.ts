@@ -17,7 +17,7 @@ export async function readArtifacts(marathon: string, path: string): Promise<Art
   const page = (after?: string): Promise<ArtifactList> =>
     required(connection.get<ArtifactList>("/v2/artifacts", { query: { path, after } }), ({ code, status, server, message }) =>
       code !== "featureDisabled" && (status === 404 || status === 405)
-        ? `${server} cannot list artifacts: it is Apache Marathon, or an older release of Mesolite`
+        ? `${server} cannot list artifacts: it is Apache Marathon`
         : message,
     );
   let list = await page();

@@ -36,7 +36,6 @@ export async function backUp(client: ClusterClient, file: string, options: Backu
     await print(
       `Wrote and verified ${file} (${bytesText(archive.length)}): ${subject}.\nKeep the passphrase: "mesolite init --restore" needs it.\n`,
     );
-    if (!backup.isEncrypted) await print("Only the keys and secrets are encrypted, because the cluster is older than 0.5.0.\n");
     if ([...backup.marathon.keys()].some((key) => key.startsWith("artifacts/")))
       await print(
         "The backup has the names of artifacts, images and large project files, but not their content. Keep the originals.\n",

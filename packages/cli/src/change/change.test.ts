@@ -47,9 +47,7 @@ test("scales and restarts apps and pods through their own endpoints", async () =
     'PUT /v2/apps/web {"instances":3}',
     'PUT /v2/pods/pod?force=true {"id":"/pod","containers":[],"scaling":{"kind":"fixed","instances":0}}',
     // This mock has no dry runs, like Apache Marathon, which would perform a dry run of the restart.
-    "PUT /v2/groups?dryRun=true {}",
     "POST /v2/apps/web/restart?enforce=true {}",
-    "PUT /v2/groups?dryRun=true {}",
     "POST /v2/pods/pod/restart?enforce=true {}",
   ]);
 });

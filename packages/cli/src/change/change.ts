@@ -49,7 +49,7 @@ async function changeProject(id: string, action: ProjectAction, options: Options
   const { force } = options;
   const plan = await required(projects.plan(id, action, { force }), ({ code, body }) => {
     if (code === "routeNotFound")
-      return `This cluster is too old to ${action} a project. Use "mesolite ${action === "restart" ? "restart APP" : "scale APP COUNT"}"`;
+      return `Apache Marathon cannot ${action} a project. Use "mesolite ${action === "restart" ? "restart APP" : "scale APP COUNT"}"`;
     return code === "groupNotFound"
       ? `There is no project or app ${id}. "mesolite apps" lists them, and "mesolite job" the jobs`
       : `${id}: ${problemText(body)}`;

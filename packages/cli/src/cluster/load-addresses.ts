@@ -47,7 +47,7 @@ async function fetchAddresses(url: string, clusterId: string | undefined): Promi
     const found = JSON.parse(text) as Context & { readonly machines?: readonly NamedMachine[] };
     if (status !== 200 || contextProblem(found) !== undefined) return undefined;
     if (clusterId !== undefined && found.clusterId !== clusterId) return undefined;
-    if (found.machines) setMachines(found.machines, new URL(url).hostname); // A release before 0.4.0 does not list them.
+    if (found.machines) setMachines(found.machines, new URL(url).hostname);
     return found;
   } catch {
     return undefined;

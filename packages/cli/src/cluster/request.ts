@@ -126,7 +126,7 @@ export function change<T>(subject: string, request: Promise<T>): Promise<T> {
   );
 }
 
-/** This Marathon does not have the route: it is Apache Marathon, or an older release of Mesolite. */
+/** This Marathon does not have the route: it is Apache Marathon. */
 export class MissingRouteError extends CommandError {}
 
 function isMissingRoute({ code }: ClientError): boolean {

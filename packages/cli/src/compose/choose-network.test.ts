@@ -51,8 +51,8 @@ async function startMarathon(jobs: readonly object[] = []) {
       return response.end('{"deploymentId":"d"}');
     });
   });
-  return async (content: string, network?: object, objections = true) => {
-    responses["/v2/info"] = { network, marathon_config: { cluster_api: true }, hasObjections: objections };
+  return async (content: string, network?: object) => {
+    responses["/v2/info"] = { network, marathon_config: { cluster_api: true }, hasObjections: true };
     writeFileSync(`${dir}/file.yaml`, content);
     stderr.mockClear();
     await apply([dir], { wait: true, master: "", marathon });
@@ -100,13 +100,6 @@ test.each([
     sent: [{ ...move.sent[0], isolateLater: [] }],
     said: expect.not.stringContaining("move"),
   });
-});
-
-test("Marathon 0.4.0 gets no move that needs two steps", async () => {
-  const applied = await startMarathon();
-  await applied(shop, undefined, false);
-  await expect(applied(shop, isolated, false)).rejects.toThrow("too old to move the project");
-  expect((await applied(shop, ready, false)).sent.map(summary)).toEqual(["/shop/default 7000 5432"]);
 });
 
 test("a project never leaves the cluster network silently", async () => {

@@ -30,7 +30,7 @@ export async function chooseNetwork(
   const hasMoved = [...deployed.values()].some(isOnClusterNetwork);
   if (!network && hasMoved)
     throw new CommandError(
-      `${file}: the project is on the cluster network, but Marathon reports no such network. Nothing was changed, because the services would lose their isolation. Run "mesolite doctor"; during an upgrade, try again when all masters have the new release`,
+      `${file}: the project is on the cluster network, but Marathon reports no such network. Nothing was changed, because the services would lose their isolation. Run "mesolite doctor"`,
     );
   if (!network || !(network.isReady || hasMoved)) {
     const reason = network

@@ -1,9 +1,10 @@
 /** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the images. */
-import type { AppInput, Team } from "@mesolite/api";
+import type { AppInput, AppList, Team } from "@mesolite/api";
 import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
-import type { ConvertedProject, Inspect } from "@mesolite/compose";
-import { fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
+import { type ConvertedProject, type DeployedApp, findTraefik, type Inspect, withRouterLabels } from "@mesolite/compose";
+import { attempt, fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
@@ -11,11 +12,9 @@ import { chooseImages } from "../image/project-images.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { chooseNetwork } from "./choose-network.ts";
-import { deployedGroup } from "./deploy-project.ts";
 import { fitPorts, planPorts } from "./fit-ports.ts";
 import type { ProjectOptions } from "./project-options.ts";
 import { convertReporting } from "./read-compose.ts";
-import { routingStateOf } from "./routing-state.ts";
 import { statSecret } from "./stat-secret.ts";
 
 /** Enough for an image of several gigabytes on a slow link. */
@@ -30,12 +29,11 @@ export async function fitToCluster(
   options: ImageOptions & Pick<ProjectOptions, "expires"> = {},
 ): Promise<ConvertedProject> {
   const { input, group } = project;
-  const info = await fromMarathon(marathon, marathonAt(marathon).info({ embed: ["hasObjections"] }));
-  const { hasObjections = false } = info;
-  const apps = new Map((await deployedGroup(file, project, marathon, hasObjections))?.apps?.map((app) => [app.id, app]));
+  const info = await fromMarathon(marathon, checkedInfo(marathon));
+  const apps = await deployedApps(group.id, marathon);
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon, info);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
-  const routing = await routingStateOf(file, group, marathon);
+  const traefikApp = await traefikAppOf(group, marathon);
   const inspector = new AgentInspector(marathon, timeoutMs);
   const inspectorOf = (id: string): Inspect => {
     const deployed = apps.get(id);
@@ -44,7 +42,7 @@ export async function fitToCluster(
       !deployed || propertiesOf(deployed).imageHosts !== undefined,
     );
   };
-  const kept = (hasObjections && (await optional(marathonAt(marathon).volumes.keptImages(group.id)))) || [];
+  const kept = (await optional(marathonAt(marathon).volumes.keptImages(group.id))) ?? [];
   const portPlan = planPorts(project, marathon);
   const [pins, mounts] = await Promise.all([
     chooseImages(project, { marathon, apps, kept, inspectorOf }, options),
@@ -52,32 +50,38 @@ export async function fitToCluster(
     portPlan.ports,
   ]);
   const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));
-  const { isOlderRelease } = inspector;
   const volumes = (await optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` }))) ?? [];
   for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
     {
       ...input,
       ...mounts,
-      ...(hasObjections && { statSecret }),
+      statSecret,
       network,
-      cluster: { apps, volumes, images, pins, isOlderRelease, hasObjections, ...routing },
+      cluster: { apps, volumes, images, pins, traefikApp },
     },
     false,
   );
-  if (!hasObjections) requireNoSteps(file, fitted);
-  if (options.expires === undefined) return fitPorts(fitted, marathon, portPlan);
-  if (!fitted.origin) throw new CommandError(`${file}: this cluster is too old for --expires. Upgrade it first`);
-  return fitPorts({ ...fitted, origin: { ...fitted.origin, expiresInSeconds: options.expires } }, marathon, portPlan);
+  const origin = fitted.origin && { ...fitted.origin, expiresInSeconds: options.expires };
+  return fitPorts({ ...fitted, origin }, marathon, portPlan);
 }
 
-/** Marathon 0.4.0 would deploy the definitions without these steps. @throws CommandError */
-function requireNoSteps(file: string, { handovers: [copy], input }: ConvertedProject): void {
-  if (!copy && !input.network?.isolateLater?.length) return;
-  const step = copy
-    ? `copy the data of ${copy.from.appId} to ${copy.to}`
-    : "move the project to the cluster network in two steps";
-  throw new CommandError(`${file}: this Marathon is too old to ${step}. Upgrade the cluster first. Nothing was changed`);
+/** @throws CommandError */
+async function deployedApps(group: string, marathon: string): Promise<ReadonlyMap<string, DeployedApp>> {
+  const outcome = await attempt(marathonAt(marathon).groups.get(group));
+  if (outcome.kind === "failed") {
+    const advice = ". To deploy the project in your team's group, add --group TEAM";
+    throw new CommandError(outcome.message + (outcome.isForbidden ? advice : ""));
+  }
+  return new Map(outcome.kind === "found" ? outcome.value.apps?.map((app) => [app.id, app]) : []);
+}
+
+/** Sends no request for a project without Traefik's labels. */
+async function traefikAppOf({ id, apps }: ConvertedProject["group"], marathon: string): Promise<string | undefined> {
+  const labelled = withRouterLabels(apps);
+  if (labelled.length === 0) return undefined;
+  const listed = await fromMarathon(marathon, marathonAt(marathon).connection.get<AppList>("/v2/apps"));
+  return findTraefik(id, labelled, listed.apps);
 }
 
 async function grantedNetworks(group: string, marathon: string): Promise<readonly string[]> {

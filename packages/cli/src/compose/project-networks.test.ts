@@ -12,7 +12,7 @@ test.each([
   ["/shop/%", "your team may also join /shop/%:"],
 ])("the warning for an unused external network mentions the granted %s", async (id, advice) => {
   const responses: Record<string, object> = {
-    "/v2/info": { network: { isReady: true, isolation: true }, marathon_config: {} },
+    "/v2/info": { hasObjections: true, network: { isReady: true, isolation: true }, marathon_config: {} },
     "/v2/services": { services: [] },
     "/v2/images::inspect": { state: "found", image: { volumes: [] } },
     "/v2/cluster/teams": { teams: [{ name: "data", policy: { networks: ["host", id] } }] },

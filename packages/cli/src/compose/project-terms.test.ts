@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { convertReporting } from "./read-compose.ts";
-import { inProjectTerms } from "./deploy-project.ts";
+import { inProjectTerms } from "./project-terms.ts";
 
 const text = `services:
   web:

@@ -10,7 +10,7 @@ import { ifAvailable, invalidTokenText, marathonAt } from "../cluster/request.ts
 import { isListening } from "../cluster/server-group.ts";
 import { isLoopbackUrl } from "../doctor/plain-text.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
-import { CommandError, CredentialsError } from "../report.ts";
+import { CommandError } from "../report.ts";
 import { readHidden, readValue } from "../secret/read-value.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
@@ -61,7 +61,7 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   };
   const anonymous = new ClusterClient({ url, transport: nodeTransport });
   const mayChoose = hasClusterApi && isInteractive() && !options.principal && !options.token;
-  const isSso = options.sso ?? (mayChoose && (await ifOffered(anonymous.call("GET /login")))?.hasSso);
+  const isSso = options.sso ?? (mayChoose && (await ifAvailable(anonymous.call("GET /login")))?.hasSso);
   if (isSso && !options.sso) writeErr("This cluster has single sign-on. To use a password instead, add --user NAME.\n");
   const login = isSso
     ? await clusterRequest(singleSignOn(anonymous, new URL(url).origin))
@@ -171,14 +171,6 @@ function firstListening(urls: readonly string[]): Promise<string | undefined> {
   return Promise.any(probes)
     .catch(() => undefined)
     .finally(() => finished.abort());
-}
-
-/** A release before 0.4.0 requires credentials for a route that it does not have. */
-function ifOffered<T>(request: Promise<T>): Promise<T | undefined> {
-  return ifAvailable(request).catch((error: unknown) => {
-    if (error instanceof CredentialsError) return undefined;
-    throw error;
-  });
 }
 
 async function statusOf(url: string, path: string): Promise<number> {

@@ -53,7 +53,7 @@ function sentence(text: string): string {
 
 function asSkipped(error: unknown): ContainerCheck {
   if (!(error instanceof ClientError)) throw error;
-  return skipped(error.status === 404 ? "the master does not know the machine, or runs an older version" : error.message);
+  return skipped(error.status === 404 ? "the master does not know the machine" : error.message);
 }
 
 function skipped(text: string): ContainerCheck {

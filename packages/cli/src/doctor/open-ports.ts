@@ -43,10 +43,7 @@ export interface OpenPort {
   readonly isReported?: true;
 }
 
-/**
- * Returns the ports that Marathon's watchers have bound to a non-loopback address. A Marathon before 0.1.0 of 2026-12-29 has no
- * watchers.
- */
+/** Returns the ports that Marathon's watchers have bound to a non-loopback address. Apache Marathon has no watchers. */
 export async function reportedOpenPorts(marathon: string): Promise<Findings & { readonly ports: readonly OpenPort[] }> {
   const response = await attempt(marathonAt(marathon, agentTimeoutMs).services.watchers());
   if (response.kind === "failed")

@@ -30,9 +30,7 @@ export async function offerDataOptions(plan: Evacuation, given: DataOptions, may
 }
 
 /** @throws CommandError if the volumes are to move, and the plan shows that they would not */
-export function requireMovable(plan: Evacuation, { moveVolumes }: DataOptions): void {
-  if (moveVolumes && !plan.options?.moveVolumes)
-    throw new CommandError("--move-volumes needs a newer release on the masters. Upgrade them first. Nothing was changed");
+export function requireMovable(plan: Evacuation): void {
   const stuck = plan.volumes?.filter(({ status }) => status === "failed") ?? [];
   if (stuck.length > 0)
     throw new CommandError(["Nothing was changed, because these volumes cannot move:", ...stuck.map(volumeLine)].join("\n  "));

@@ -105,10 +105,11 @@ test.each([
   ["has not reregistered", recovered],
   ["does not respond", { slaves: [{ id, hostname: "node-a", active: true, missing_since: 1 }] }],
 ])("--gone marks an agent that %s as gone, although its instances never stop", async (_, listing) => {
-  const { types, master } = await masterWithLost(() => listing);
   const { requests, marathon } = await marathonWith(() => [200, blocked]);
-  await expect(drain("node-a", { master, marathon, gone: true })).rejects.toThrow("add --yes");
-  expect(types).toEqual([]);
+  const unconfirmed = await masterWithLost(() => listing);
+  await expect(drain("node-a", { master: unconfirmed.master, marathon, gone: true })).rejects.toThrow("add --yes");
+  expect(unconfirmed.types).toEqual([]);
+  const { types, master } = await masterWithLost(() => listing);
   await drain("node-a", { master, marathon, gone: true, yes: true });
   expect([types, requests.at(-1)]).toEqual([["DEACTIVATE_AGENT", "MARK_AGENT_GONE"], "DELETE"]);
   expect(lines.at(-1)).toBe("node-a did not respond and is marked as gone\n");
@@ -166,9 +167,13 @@ test("reports an unknown agent and an invalid grace period", async () => {
  * Starts a mock Marathon.
  * @param respond returns the status and the body for a request such as `PUT?dryRun=true`
  */
-async function marathonWith(respond: (request: string, body: { force?: boolean }) => readonly [number, unknown]) {
+async function marathonWith(
+  respond: (request: string, body: { forceAfterTimeout?: boolean }) => readonly [number, unknown],
+  info: object = { hasObjections: true },
+) {
   const requests: string[] = [];
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
+    if (request.url?.startsWith("/v2/info")) return response.end(JSON.stringify(info));
     const name = `${request.method}${request.url?.replace(`/v2/evacuations/${id}`, "")}`;
     requests.push(name);
     const [status, body] = respond(name, JSON.parse((await text(request)) || "{}"));
@@ -179,7 +184,7 @@ async function marathonWith(respond: (request: string, body: { force?: boolean }
 
 const db = { appId: "/db", instances: 1, method: "persistentVolume", status: "waitsForOthers", text: "later" };
 const web = { appId: "/web", instances: 2, method: "replace", status: "waitsForHealth", text: "unhealthy" };
-// These responses have no `step`, like those of a Marathon that only evacuates.
+// These responses have no `step`, like those of a Marathon that may not call the master.
 const blocked = { agentId: id, remaining: 3, apps: [web, db] };
 const empty = { agentId: id, remaining: 0, apps: [] };
 
@@ -206,13 +211,13 @@ test("after --timeout, the evacuation stays in place and no task is killed", asy
 test("--force applies after --timeout, also if Marathon has no leader in between", async () => {
   const { calls, addresses } = await masterWith([{}, {}, drained]);
   const forces: unknown[] = [];
-  const { requests, marathon } = await marathonWith((request, { force }) => {
+  const { requests, marathon } = await marathonWith((request, { forceAfterTimeout }) => {
     if (requests.length === 4) return [503, { message: "no leader" }];
-    if (request === "PUT") forces.push(force);
-    return [200, forces.includes(true) ? empty : blocked];
+    if (request === "PUT") forces.push(forceAfterTimeout);
+    return [200, lines.join("").includes("the timeout has passed") ? empty : blocked];
   });
   await drain("node-a", { ...addresses, marathon, timeout: "0secs", force: true });
-  expect([forces, requests.at(-1)]).toEqual([[false, true], "DELETE"]);
+  expect([forces, requests.at(-1)]).toEqual([[true], "DELETE"]);
   expect(calls.map(({ type }) => type)).toEqual(["DEACTIVATE_AGENT", "DRAIN_AGENT"]);
 });
 
@@ -276,7 +281,6 @@ const failed = { ...moving, volumes: [{ ...volume, status: "failed", message: "t
 test.each<[string, string, (request: string) => readonly [number, unknown]]>([
   ["a move fails", "the disk is full", (request) => [200, request === "GET" ? failed : moving]],
   ["a move is impossible", "Nothing was changed", () => [200, failed]],
-  ["Marathon is an older release", "needs a newer release", () => [200, blocked]],
   ["Marathon denies the request", "nothing was changed", () => [403, {}]],
   ["the master rejects a call", "not capable", () => [200, { ...moving, problem: "not capable" }]],
 ])("--gone --move-volumes fails and sends no call if %s", async (_, message, respond) => {
@@ -284,4 +288,11 @@ test.each<[string, string, (request: string) => readonly [number, unknown]]>([
   const { marathon } = await marathonWith(respond);
   await expect(drain("node-a", { ...addresses, marathon, gone: true, moveVolumes: true })).rejects.toThrow(message);
   expect(calls).toEqual([]);
+});
+
+test("drain refuses a cluster that is too old", async () => {
+  const { calls, addresses } = await masterWith([{}]);
+  const { requests, marathon } = await marathonWith(() => [200, blocked], { buildref: "mesolite" });
+  await expect(drain("node-a", { ...addresses, marathon, gone: true, moveVolumes: true })).rejects.toThrow("is older than");
+  expect([calls, requests]).toEqual([[], ["PUT?dryRun=true"]]);
 });

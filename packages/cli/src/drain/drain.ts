@@ -94,9 +94,9 @@ async function showPlan(
     await print('All other machines are drained, so nothing can move until you run "mesolite undrain" for one of them\n');
   const chosen = offers && (await offerDataOptions(evacuation, options, !options.yes && !options.dryRun));
   if (chosen) return showPlan(agent, { ...request, ...chosen }, options, false);
-  requireMovable(evacuation, request);
+  requireMovable(evacuation);
   if (evacuation.step) return plan;
-  const why = cleanText(evacuation.problem ?? "Marathon is an older release");
+  const why = cleanText(evacuation.problem ?? "Marathon cannot call the master");
   await print(`${why}. The drain finishes only while this command runs\n`);
   return plan;
 }

@@ -5,6 +5,7 @@ import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { attempt, bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
 import { contextOfUrl } from "../cluster/server-group.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import { agentsOf, getAgent, isUnreachable } from "./agents.ts";
@@ -15,7 +16,7 @@ import { watchEvacuation } from "./watch-evacuation.ts";
 
 export interface Plan {
   readonly request: EvacuationRequest;
-  /** The result of a dry run. It has no `step` if Marathon is a release before 0.4.0 or may not call the master. */
+  /** The result of a dry run. It has no `step` if Marathon may not call the master. */
   readonly evacuation: Evacuation;
 }
 
@@ -29,6 +30,7 @@ export async function planDrain(agent: Agent, addresses: Addresses, request: Eva
   const plan = async (): Promise<Plan | string> => {
     try {
       const first = await dryRun(request);
+      await checkedInfo(addresses.marathon);
       const { step, agentState } = first.evacuation;
       if (agentState === "absent" && (await isUnreachable(addresses.master, agent.id)) === false)
         return `The master of Marathon at ${url} does not know ${agent.hostname}`;
@@ -97,7 +99,6 @@ export async function evacuate(
     onTimeout: async (evacuation) => {
       if (!request.forceAfterTimeout) throw new CommandError(timeoutText(host, evacuation));
       await print("  the timeout has passed; stopping the remaining instances because of --force\n");
-      if (evacuation.deadline === undefined) await put({ ...request, force: true }); // A Marathon before 0.4.0 has no deadlines.
     },
   });
 }

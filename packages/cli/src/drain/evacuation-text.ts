@@ -48,9 +48,7 @@ function appText({ method, hostPaths = [] }: EvacuatedApp, { options }: Evacuati
     return `cannot move because of its data in ${paths}; stays down ${gone ? "after the machine is removed" : "until the agent is reactivated"}`;
   const left = paths === "" ? "" : `; its data in ${paths} stays on this machine`;
   if (method === "persistentVolume" && options?.moveVolumes) return `moves with its volumes, and restarts${left}`;
-  // A Marathon before 0.4.0 reports no options.
-  if (method === "persistentVolume" && gone)
-    return `loses its persistent volumes${options ? left : ", and starts elsewhere with empty ones"}`;
+  if (method === "persistentVolume" && gone) return `loses its persistent volumes${left}`;
   return (
     (force && (method === "replace" || method === "job") ? "stops immediately because of --force" : methodTexts[method]) + left
   );

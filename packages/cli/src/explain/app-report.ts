@@ -6,10 +6,7 @@ import { shortId } from "../cluster/task.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, sharingLines, toDo } from "./role-report.ts";
 
-/**
- * Formats why an app or job is not running as specified. A Marathon before 0.1.0 of 2026-12-29 may omit `help` and
- * `waitsForOffers`.
- */
+/** Formats why an app or job is not running as specified. */
 export function appReport(explanation: Explanation, nowMs: number): string {
   const { appId, wanted, running, causes, agents, sharing } = explanation;
   const master = explanation.waitsForOffers === false ? undefined : explanation.master;

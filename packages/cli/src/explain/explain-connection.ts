@@ -14,7 +14,7 @@ export async function explainConnection(marathon: string, query: ConnectionQuery
     return await change(`${query.from} to ${query.to}`, marathonAt(marathon, timeoutMs).networks.explain(query));
   } catch (error) {
     if (!(error instanceof MissingRouteError)) throw error;
-    throw new CommandError("This Marathon cannot test connections: it is Apache Marathon, or an older release of Mesolite");
+    throw new CommandError("This Marathon cannot test connections: it is Apache Marathon");
   }
 }
 

@@ -43,7 +43,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   const found =
     (await explain({ frameworkId: name })) ?? (await byName(name, master, explain)) ?? (await explain({ role: name }));
   if (found !== undefined) return { kind: "frameworks", explanation: found };
-  // A master before 0.1.0 of 2026-12-29 rejects this query, so a failure only means that no such task is known.
+  // A failure only means that no such task is known.
   const task = await attempt(masterAt(master).explain({ taskId: name }));
   if (task.kind === "found") return { kind: "frameworks", explanation: task.value };
   const [refusal] = hidden;

@@ -53,7 +53,7 @@ function convert(
   const paths = project?.paths ?? [];
   const deployed = (status?: Volume["files"]): Pick<ComposeInput, "cluster"> => {
     const volumes = paths.flatMap(({ volume }) => (volume ? ({ name: volume, state: "in-use", files: status } as Volume) : []));
-    return { cluster: { apps: new Map(apps.map((app) => [app.id, app])), volumes, images: new Map(), isOlderRelease: false } };
+    return { cluster: { apps: new Map(apps.map((app) => [app.id, app])), volumes, images: new Map() } };
   };
   return { apps, mounts, paths, deployed, lines: mounts.map(lineOf), problems: problems.map(problemLine).join("\n") };
 }

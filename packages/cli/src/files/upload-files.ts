@@ -114,8 +114,7 @@ export async function uploadIndexes(definitions: readonly WithPaths[], marathon:
 }
 
 /**
- * Call this after the deployment. An agent starts a task despite a conflict if the change came from an older client, and an agent of
- * 0.4.0 always does.
+ * Call this after the deployment. An agent starts a task despite a conflict unless the change was checked for objections.
  * @throws CommandError if a service runs with the files of an earlier version
  */
 export async function checkPlacedUploads(definitions: readonly WithPaths[], marathon: string): Promise<void> {

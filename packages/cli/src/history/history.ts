@@ -72,7 +72,7 @@ function fetchHistory(
   return required(marathonAt(marathon).history({ app, kind, since, ...page }), ({ code, status, body, url }) => {
     if (code === "appNotFound")
       return `No app, pod or group ${app} exists or has a history. For the runs of a job, use "mesolite job JOB".`;
-    if (status === 404) return "This Marathon keeps no history: it is Apache Marathon, or an older release of Mesolite.";
+    if (status === 404) return "This Marathon keeps no history: it is Apache Marathon.";
     return `${url} returned ${status}: ${problemText(body).slice(0, 300)}`;
   });
 }

@@ -11,8 +11,6 @@ const concurrentImages = 5;
 
 /** Inspects images on the agents that may run an app, and waits while one of them pulls. */
 export class AgentInspector {
-  /** Set once Marathon turns out to lack the route. */
-  isOlderRelease = false;
   readonly #marathon: string;
   readonly #timeoutMs: number;
   readonly #running = new Set<Promise<unknown>>();
@@ -48,7 +46,6 @@ export class AgentInspector {
       // The dry run reports an invalid or forbidden app, with its position in the file.
       if (await request.then(() => false, isRejection)) return undefined;
       const found = (await optional(request))?.body;
-      if (!found) this.isOlderRelease = true;
       if (found?.state !== "pending") return found;
       if (performance.now() > untilMs)
         throw new CommandError(`${id}: an agent is still pulling ${image}. Nothing was changed; run the command again later`);

@@ -130,7 +130,7 @@ class ImageChooser {
       ? this.#fromFiles()
       : imagesFrom(options.imagesFrom, project, marathon));
     const images = new Map(await this.#inspected(chosen));
-    // Marathon compares the versions of PostgreSQL that it has seen, and an older release may have deployed the previous image.
+    // Marathon compares the versions of PostgreSQL that it has seen, and it may not have seen the previous image.
     for (const [id, image] of images)
       for (const kept of image.inspection?.image?.postgresVersion ? this.#keptFor(id) : [])
         if (!isKept(kept, image)) await inspectKept(kept, inspectorOf(id));
@@ -179,7 +179,7 @@ class ImageChooser {
     const ownerId = [...project.images].find(([, other]) => other === owner)?.[0] ?? appId;
     const target = imageTargetOf(`${project.group.id}/build`, ownerId.slice(project.group.id.length + 1));
     let obstacle = store ? missingSource(image) : noStoreText;
-    if (store?.platforms.length === 0) obstacle ??= "no active agent can run stored images (that needs Docker and this release)";
+    if (store?.platforms.length === 0) obstacle ??= "no active agent can run stored images (that needs Docker)";
     if (obstacle === undefined && !(options.build === false && image.hasImageKey)) {
       const engine = await this.#engine();
       const source = await builds.sourceOf(owner, engine);

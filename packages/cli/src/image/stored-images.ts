@@ -5,7 +5,7 @@ import { type ClientError, clusterApiPath, ImageClient } from "@mesolite/client"
 import { artifactTimeoutMs } from "../artifact/artifacts-api.ts";
 import { ifAvailable, marathonAt, required } from "../cluster/request.ts";
 
-export const noStoreText = "this Marathon cannot store images: upgrade the cluster, and enable its artifact store";
+export const noStoreText = "this Marathon cannot store images: it needs Mesolite's artifact store";
 
 export function imagesAt(marathon: string): ImageClient {
   return new ImageClient(marathonAt(marathon, artifactTimeoutMs).connection);

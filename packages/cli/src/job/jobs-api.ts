@@ -11,17 +11,16 @@ const embed = ["activeRuns", "history"] as const;
 /** Waits for a request to the jobs API. @throws CommandError */
 export function jobRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, status, server, body }) => {
-    if (code === "routeNotFound")
-      return `${server} does not support jobs: it is Apache Marathon, or an older release of Mesolite`;
+    if (code === "routeNotFound") return `${server} does not support jobs: it is Apache Marathon`;
     return status === 404 ? `${problemText(body)}. Run "mesolite job" to list jobs` : problemText(body);
   });
 }
 
-/** Waits for a request of `mesolite run` or `mesolite queue`, whose routes are newer than the other job routes. */
+/** Waits for a request of `mesolite run` or `mesolite queue`, whose routes Metronome lacks. */
 export function queueRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, server, body }) =>
     code === "routeNotFound" || code === "methodNotAllowed"
-      ? `${server} does not support this command: it is Apache Marathon, or an older release of Mesolite`
+      ? `${server} does not support this command: it is Apache Marathon`
       : problemText(body),
   );
 }

@@ -30,7 +30,6 @@ export interface RunJobOptions extends Addresses {
 export async function runJob(id: string, { wait, resume, upload, ...addresses }: RunJobOptions): Promise<void> {
   if (resume || upload !== undefined) {
     const job = await findJob(addresses, id);
-    // A Marathon before 0.5.0, which has neither, would start from the beginning.
     if (resume && !job.array && !job.run.outputs)
       throw new CommandError(`--resume needs an array or a job with outputs, and ${id} is neither`);
     if (upload !== undefined) await (await import("../run/local-files.ts")).replaceUpload(job, upload, addresses.marathon);

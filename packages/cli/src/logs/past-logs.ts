@@ -39,7 +39,7 @@ export async function printPastLogs(
   if (failure instanceof ClientError && ![400, 401].includes(failure.status)) {
     if (failure.code !== "appNotFound")
       note(
-        `earlier instances are not shown, because ${failure.status === 404 ? "the cluster is too old" : inPlainWords(failure.message)}`,
+        `earlier instances are not shown, because ${failure.status === 404 ? "Apache Marathon cannot search logs" : inPlainWords(failure.message)}`,
       );
     return undefined;
   }

@@ -94,7 +94,7 @@ async function searchAgent(agent: Agent, pattern: string, addresses: Addresses):
   for (const [index, url] of agentUrls(agent, addresses).entries()) {
     if (performance.now() >= endMs) break;
     const outcome = await attempt(agentAt(url, Math.ceil(endMs - performance.now())).sandboxes(pattern));
-    // An agent of Apache Mesos or of Mesolite before 0.1.0 of 2026-12-29 has no such list, and responds with 404.
+    // An agent of Apache Mesos has no such list, and responds with 404.
     hasFailed ||= outcome.kind === "failed" && !outcome.isForbidden;
     if (outcome.kind !== "found") continue;
     hasList = true;

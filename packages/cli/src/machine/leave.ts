@@ -101,7 +101,7 @@ async function leaveGracefully(machine: Machine, options: LeaveOptions, timeoutM
   const chosen = first.evacuation && (await offerDataOptions(first.evacuation, options, !options.yes));
   const { evacuation: plan, volumeDisks = [] } = chosen ? await showPlan(chosen) : first;
   const { leaveData, moveVolumes = plan?.options?.moveVolumes || undefined } = chosen ?? options;
-  if (plan) requireMovable(plan, { moveVolumes });
+  if (plan) requireMovable(plan);
   else if (moveVolumes) throw new CommandError("Volumes can move only while the agent runs. Nothing was changed");
   const moving = plan?.volumes?.filter(({ status }) => status === "waiting" || status === "moving") ?? [];
   const volumes = [

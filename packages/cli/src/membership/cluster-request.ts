@@ -6,7 +6,7 @@ import { cleanText } from "../terminal/print.ts";
 export function clusterRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, server, message }) =>
     code === "routeNotFound"
-      ? `${server} has no cluster API. This command needs a cluster from "mesolite init", with a recent version on its masters`
+      ? `${server} has no cluster API. This command needs a cluster from "mesolite init"`
       : cleanText(message),
   );
 }

@@ -7,7 +7,6 @@ import { rootPrincipal, rotationStepText } from "@mesolite/membership";
 import type { Command } from "commander";
 import { targetOf } from "../cluster/addresses.ts";
 import { splitLogin } from "../cluster/credentials.ts";
-import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { selectContextOrNone } from "../contexts/select-context.ts";
 import { CommandError } from "../report.ts";
@@ -30,10 +29,7 @@ export async function rotateKeys(options: RotateKeysOptions, command: Command): 
   const { dryRun, status, ignoreFrameworks } = options;
   if (status && (dryRun ?? ignoreFrameworks)) throw new CommandError("--status cannot be combined with other options");
   const client = clusterClientOf(command, planTimeoutMs);
-  await clusterRequest(client.whoami());
-  const { rotation: last } = await required(client.call("GET /key-rotation"), ({ code, message }) =>
-    code === "routeNotFound" ? "The cluster runs a release without this command. Upgrade it first" : cleanText(message),
-  );
+  const { rotation: last } = await clusterRequest(client.call("GET /key-rotation"));
   if (status) return last ? follow(command, last) : writeOut("The keys have never been rotated.\n");
   const send = (isDryRun: boolean) =>
     clusterRequest(client.call("POST /key-rotation", { query: { dryRun: isDryRun, ignoreFrameworks }, isReadOnly: isDryRun }));

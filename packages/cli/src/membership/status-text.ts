@@ -1,5 +1,5 @@
 import type { ClusterNetworkStatus, ClusterStatus } from "@mesolite/api";
-import { machineHealth, versionText } from "@mesolite/membership";
+import { versionText } from "@mesolite/membership";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -24,8 +24,7 @@ export function statusText(status: ClusterStatus): string {
     if (status.network) details.push(machine.subnet ?? "-");
     if (hasPublic) details.push(machine.publicAddress ?? "-");
     if (status.upgrade?.machine === name) return [name, role, ip, "upgrading", ...details];
-    // A master before 0.4.0 reports no health.
-    return [name, role, ip, machine.health ?? machineHealth(machine, report?.warnings ?? []), ...details];
+    return [name, role, ip, machine.health ?? "-", ...details];
   });
   const header = ["NAME", "ROLE", "ADDRESS", "STATE", "ZOOKEEPER", "VERSION", "CERTIFICATE EXPIRES"];
   if (status.network) header.push("SUBNET");

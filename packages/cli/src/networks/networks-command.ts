@@ -17,7 +17,7 @@ export function addNetworksCommand(program: Command): void {
 
 async function networkListing(id: string | undefined, { marathon }: Addresses): Promise<Listing> {
   const all = await optional(marathonAt(marathon).networks.list());
-  if (!all) throw new CommandError("This Marathon cannot list networks: it is Apache Marathon, or an older release of Mesolite");
+  if (!all) throw new CommandError("This Marathon cannot list networks: it is Apache Marathon");
   if (all.range === undefined)
     return {
       json: all,

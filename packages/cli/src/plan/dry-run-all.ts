@@ -2,11 +2,8 @@ import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { releaseRequestOf } from "../apply/release-request.ts";
-import { withoutNewSecrets } from "../apply/without-new-secrets.ts";
-import { MissingRouteError } from "../cluster/request.ts";
-import { inProjectTerms } from "../compose/deploy-project.ts";
+import { inProjectTerms } from "../compose/project-terms.ts";
 import { CommandError } from "../report.ts";
-import { writeErr } from "../terminal/print.ts";
 import { dryRunOf } from "./dry-run.ts";
 import { uploadIndexes } from "../files/upload-files.ts";
 
@@ -48,12 +45,7 @@ export async function dryRunAll(
   const combined = parts.length > 1 ? combine(parts) : undefined;
   const together = combined && (await dryRunRequest({ definition: combined, parts }, marathon, options));
   const isRejectedAlone = parts.some((part) => results.get(part) instanceof CommandError);
-  if (
-    combined &&
-    together &&
-    !(together instanceof MissingRouteError) &&
-    !(together instanceof CommandError && isRejectedAlone)
-  ) {
+  if (combined && together && !(together instanceof CommandError && isRejectedAlone)) {
     for (const part of parts) results.delete(part);
     results.set(combined, together instanceof CommandError ? withFileNames(together, parts) : together);
   }
@@ -81,18 +73,10 @@ async function dryRunRequest(
     const release = { ...request, uploadIndex };
     const forecast = await attempt(dryRunOf(release, marathon, { isQuiet, removeOrphans }));
     if (!(forecast instanceof CommandError)) return { release, forecast };
-    if (!(forecast instanceof MissingRouteError))
-      return parts ? forecast : new CommandError(forecast.message.replace(/^( *)\/\(0\)/gm, "$1"));
+    return parts ? forecast : new CommandError(forecast.message.replace(/^( *)\/\(0\)/gm, "$1"));
   }
   const forecast = await attempt(dryRunOf({ ...definition, uploadIndex }, marathon, { isQuiet }));
-  if (forecast instanceof CommandError) return forecast;
-  const own = new Set(all.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));
-  if (own.size === 0) return { forecast };
-  if (!isQuiet)
-    writeErr(
-      `${definition.file}: this Marathon is too old to compare secrets. "apply" stores them again, and running instances keep their values until "mesolite restart"\n`,
-    );
-  return { forecast: { ...forecast, apps: forecast.apps.map((app) => withoutNewSecrets(app, own)) } };
+  return forecast instanceof CommandError ? forecast : { forecast };
 }
 
 function attempt(forecast: Promise<Plan>): Promise<Plan | CommandError> {

@@ -2,7 +2,8 @@ import type { Plan } from "@mesolite/api";
 import type { Definition } from "../apply/read-definitions.ts";
 import { send } from "../apply/send.ts";
 import { CommandError } from "../report.ts";
-import { change, ifAvailable, marathonAt } from "../cluster/request.ts";
+import { ifAvailable } from "../cluster/request.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import type { ConsentOptions } from "./objections.ts";
 
 /**
@@ -23,9 +24,7 @@ export async function dryRunOf(
 
 /** Whether this Marathon supports dry runs. Apache Marathon ignores `dryRun` for an app and makes the change. */
 export async function supportsDryRuns(marathon: string): Promise<boolean> {
-  // The test for other releases is a dry run on the root group, which a deployer is denied, with an entry in the audit log.
-  if ((await ifAvailable(marathonAt(marathon).info({ embed: ["hasObjections"] })))?.hasObjections) return true;
-  return change("Checking whether Marathon supports dry runs", marathonAt(marathon).plans.isSupported());
+  return (await ifAvailable(checkedInfo(marathon)))?.hasObjections === true;
 }
 
 /** @throws CommandError if this Marathon would ignore `dryRun` and make the change */

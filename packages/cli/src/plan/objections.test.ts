@@ -6,20 +6,22 @@ import { serve } from "../../test/serve.ts";
 import { apply } from "../apply/apply.ts";
 import { restart } from "../change/change.ts";
 import { rollBack } from "../rollout/rollout.ts";
-import { objectionLines } from "./objections.ts";
 
-/** Starts a mock Marathon without objections, whose plans stop one instance, and writes a Compose file that has the secret shop/key. */
-async function setUp(secrets?: string[], deployments: object[] = []) {
+/** Starts a mock Marathon whose plans stop one instance, and writes a Compose file. */
+async function setUp(deployments: object[] = []) {
   const app = { id: "/shop/db", change: "update", differences: [], restarts: true, start: 1, stop: 1, keep: 0 };
-  const causes = secrets && [{ kind: "waitsForSecrets", missing: secrets, closed: [], text: "" }];
-  const plan = { steps: [], deployments, apps: [{ ...app, waiting: 1, causes, outage: { instances: 1, secrets } }] };
+  const text = "/shop/db: this would stop 1 running instance. Use --force to accept the downtime.";
+  const objections = [{ code: "outage", id: app.id, text, consent: "downtime" }];
+  const plan = { steps: [], deployments, apps: [{ ...app, waiting: 1, outage: { instances: 1 } }], objections };
   const writes: string[] = [];
   const marathon = await serve((request, response) => {
     const { method, url = "" } = request;
-    // Only a Marathon without releases plans without the secrets of the project.
-    if (secrets?.length === 1 && url.startsWith("/v2/releases")) return void response.writeHead(404).end("{}");
     if (method !== "GET" && !/dryRun|::inspect/.test(url)) writes.push(url);
-    const body = url.includes("dryRun") ? plan : url.startsWith("/v2/deployments") ? [] : { app, deploymentId: "d" };
+    const body = url.includes("dryRun")
+      ? plan
+      : url.startsWith("/v2/deployments")
+        ? []
+        : { app, deploymentId: "d", hasObjections: true };
     request.resume().on("end", () => response.end(JSON.stringify(body)));
   });
   const directory = mkdtempSync(join(tmpdir(), "mesolite-outage-"));
@@ -39,25 +41,16 @@ async function setUp(secrets?: string[], deployments: object[] = []) {
 
 const refusal = /\/shop\/db: this would stop 1 running instance.*--force/s;
 
-test.each([[undefined], [["shop/key", "other"]]])(
-  "apply changes nothing without --force (missing secrets: %j)",
-  async (secrets) => {
-    const { files, writes, options } = await setUp(secrets);
-    await expect(apply(files, options)).rejects.toThrow(refusal);
-    expect(writes).toEqual([]);
-    await apply(files, { ...options, force: true });
-    expect(writes.at(-1)).toBe("/v2/releases?force=true");
-  },
-);
-
-test("apply proceeds if the new version lacks only a secret that it is about to store", async () => {
-  const { files, writes, options } = await setUp(["shop/key"]);
-  await apply(files, options);
-  expect(writes.at(-1)).toBe("/v2/groups/shop");
+test("apply changes nothing without --force", async () => {
+  const { files, writes, options } = await setUp();
+  await expect(apply(files, options)).rejects.toThrow(refusal);
+  expect(writes).toEqual([]);
+  await apply(files, { ...options, force: true });
+  expect(writes).toEqual(["/v2/releases?force=true&enforce=true&accept=downtime"]);
 });
 
 test("apply also reports the outage when it recommends --force for a deployment in progress", async () => {
-  const { files, options } = await setUp(undefined, [{ id: "other" }]);
+  const { files, options } = await setUp([{ id: "other" }]);
   await expect(apply(files, options)).rejects.toThrow(/deployment.*this would stop/s);
 });
 
@@ -66,7 +59,7 @@ test("rollback changes nothing without --force", async () => {
   await expect(rollBack("/shop/db", options)).rejects.toThrow(refusal);
   expect(writes).toEqual([]);
   await rollBack("/shop/db", { ...options, force: true });
-  expect(writes).toEqual(["/v2/apps/shop/db/rollback"]);
+  expect(writes).toEqual(["/v2/apps/shop/db/rollback?enforce=true&accept=downtime"]);
 });
 
 test("restart changes nothing without --force", async () => {
@@ -75,18 +68,4 @@ test("restart changes nothing without --force", async () => {
   expect(writes).toEqual([]);
   await restart("/shop/db", { ...options, force: true });
   expect(writes).toEqual(["/v2/apps/shop/db/restart?force=true&enforce=true&accept=downtime"]);
-});
-
-test.each([
-  [true, {}, {}],
-  [true, { volumes: undefined }, {}],
-  [false, {}, { waiting: 0 }],
-  [false, {}, { id: "/other/redis" }],
-  [true, {}, { causes: [{ kind: "waitsForSecrets" }] }],
-])("refusing to rename a service is %s for %j and %j", (isRefused, before, after) => {
-  const apps = [
-    { id: "/shop/db", change: "remove", stop: 1, volumes: [{}], ...before },
-    { id: "/shop/redis", change: "create", start: 1, waiting: 1, ...after },
-  ];
-  expect(refusal.test(objectionLines({ apps } as never, {}).join("\n"))).toBe(isRefused);
 });

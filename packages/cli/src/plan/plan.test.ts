@@ -6,6 +6,7 @@ import { serve } from "../../test/serve.ts";
 import { plan } from "./plan.ts";
 import { planReport } from "./plan-report.ts";
 
+const mesolite = { hasObjections: true };
 const nothing = { steps: [], deployments: [], apps: [] };
 const web = {
   id: "/web",
@@ -51,24 +52,28 @@ async function planned(first: unknown, second: unknown) {
 }
 
 test("the status is 0 when everything fits, and 2 when something would wait", async () => {
-  const fits = await planned(nothing, { ...waits, apps: [{ ...web, waiting: 0 }] });
+  const fits = await planned(mesolite, { ...waits, apps: [{ ...web, waiting: 0 }] });
   expect([fits.status, fits.requests]).toEqual([
     0,
-    ["GET /v2/info?embed=hasObjections", "PUT /v2/groups?dryRun=true", "PUT /v2/apps/web?partialUpdate=false&dryRun=true"],
+    ["GET /v2/info?embed=hasObjections", "PUT /v2/apps/web?partialUpdate=false&dryRun=true"],
   ]);
-  expect((await planned(nothing, waits)).status).toBe(2);
+  expect((await planned(mesolite, waits)).status).toBe(2);
 });
 
 test("does not send the definition to a Marathon without dry runs", async () => {
-  const { status, requests } = await planned({ steps: [] }, {});
+  const { status, requests } = await planned({ buildref: "9a3f" }, {});
   expect([status, requests]).toEqual([
     expect.stringMatching(/does not support dry runs .* nothing was sent/),
-    ["GET /v2/info?embed=hasObjections", "PUT /v2/groups?dryRun=true"],
+    ["GET /v2/info?embed=hasObjections"],
   ]);
 });
 
 test("prints the known changes and then fails if the placement is unknown", async () => {
-  const { status, text } = await planned(nothing, { ...nothing, apps: [{ ...web, placement: undefined }], problem: "no master" });
+  const { status, text } = await planned(mesolite, {
+    ...nothing,
+    apps: [{ ...web, placement: undefined }],
+    problem: "no master",
+  });
   expect(status).toBe("Cannot predict the placement: no master");
   expect(text).toContain("/web: 2 instances replaced by 3 new");
 });

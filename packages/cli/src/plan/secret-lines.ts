@@ -30,10 +30,9 @@ export function secretReasons(secrets: readonly SecretPlan[], appId: string): re
   return secrets.flatMap(({ name, apps }) => (apps.includes(appId) ? `secret ${name}: gets the new value` : []));
 }
 
-/** Says what becomes of the changed secrets if `apply` ends without a success. A plan of Marathon 0.4.0 has no objections. */
-export function unreleasedSecretLines({ secrets = [], objections }: Partial<Plan> = {}): readonly string[] {
-  const text = objections
-    ? "keeps its previous value unless the release succeeds"
-    : "keeps its NEW value, which every instance gets at its next start, also after a rollback";
-  return secrets.flatMap(({ name, change }) => (change === "update" ? `Secret ${name} ${text}` : []));
+/** Says what becomes of the changed secrets if `apply` ends without a success. */
+export function unreleasedSecretLines({ secrets = [] }: Partial<Plan> = {}): readonly string[] {
+  return secrets.flatMap(({ name, change }) =>
+    change === "update" ? `Secret ${name} keeps its previous value unless the release succeeds` : [],
+  );
 }

@@ -92,9 +92,7 @@ function timeoutSecondsOf(text: string): number {
 
 function orFail<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, body }) =>
-    code === "routeNotFound"
-      ? "This Marathon does not support rebalancing. Upgrade it first"
-      : `Cannot rebalance: ${problemText(body)}`,
+    code === "routeNotFound" ? "Apache Marathon does not support rebalancing" : `Cannot rebalance: ${problemText(body)}`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { registryHostOf, registryLoginOf, registrySecretName, registrySecretValue } from "@mesolite/base";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, fromMarathon, marathonAt, required } from "../cluster/request.ts";
-import { imagesAt } from "../image/stored-images.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import { CommandError } from "../report.ts";
 import { readHidden, readValue } from "../secret/read-value.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
@@ -36,14 +36,7 @@ export function listLogins(options: Addresses & ListingOptions): Promise<void> {
 
 export async function logIn(address: string, group: string, options: LoginOptions): Promise<void> {
   const registry = hostOf(address);
-  // A Marathon before 0.4.0 would store the secret, and never use it.
-  const isOlder = await imagesAt(options.marathon)
-    .list()
-    .then(
-      () => false,
-      ({ code }: { code?: string }) => code === "routeNotFound",
-    );
-  if (isOlder) throw new CommandError("This Marathon does not support registry logins. Upgrade the cluster, or use pullConfig");
+  await fromMarathon(options.marathon, checkedInfo(options.marathon));
   const [username, password] = await readLogin(options);
   if (username === "" || password === "") throw new CommandError("The user name and the password must not be empty");
   const verdict = options.verify ? await verifyLogin(registry, username, password) : undefined;

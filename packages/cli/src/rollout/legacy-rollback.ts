@@ -1,5 +1,5 @@
 /**
- * Rollbacks with Apache Marathon and with Mesolite before 0.1.0 of 2026-12-29, which do not record whether a version was healthy.
+ * Rollbacks with Apache Marathon, which does not record whether a version was healthy.
  */
 import type { Deployment } from "@mesolite/api";
 import { change, marathonAt, optional } from "../cluster/request.ts";

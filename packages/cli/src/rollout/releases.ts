@@ -14,7 +14,7 @@ import { print } from "../terminal/print.ts";
 function fetchReleases(id: string, marathon: string): Promise<ReleaseList> {
   return required(marathonAt(marathon).releases.list(id), ({ code, body }) =>
     code === "routeNotFound"
-      ? `${id} is a group, and this Marathon keeps no releases of groups. Upgrade the cluster, or specify one of the group's apps`
+      ? `${id} is a group, and Apache Marathon keeps no releases of groups. Specify one of the group's apps`
       : `${id}: ${problemText(body)}`,
   );
 }
@@ -79,7 +79,7 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   const undone = releases.filter(({ number, outcome }) => number > Number(to) && outcome === "succeeded");
   for (const name of new Set(undone.flatMap(({ secrets }) => secrets))) await print(`Secret ${name} keeps its current value\n`);
   requireConsent(planned, options);
-  const accept = planned.objections && consentsOf(options);
+  const accept = consentsOf(options);
   if (!force && planned.apps.some(({ waiting }) => waiting) && planned.apps.some((app) => app.change === "remove"))
     await print("The removed apps stop last. To free their resources first, repeat the command with --force\n");
   await follow(

@@ -98,7 +98,12 @@ test.each([
   ["/cmd", false],
 ])("a rollback of %s warns that files are not restored: %s", async (path, warns) => {
   const { options } = await marathon([]);
-  const plan = { deploymentId: "e", steps: [], apps: [{ id: "/web", differences: [{ path, before: "b", after: "a" }] }] };
+  const plan = {
+    deploymentId: "e",
+    steps: [],
+    objections: [],
+    apps: [{ id: "/web", differences: [{ path, before: "b", after: "a" }] }],
+  };
   const url = await serve(({ method }, response) => response.end(JSON.stringify(method === "GET" ? [deployment] : plan)));
   const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => stderr.mockRestore());

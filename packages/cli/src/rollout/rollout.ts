@@ -40,7 +40,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   if (!planned) return legacyRollBack(id, deployment, to, options);
   await print(planReport({ ...planned, deployments: [] }));
   requireConsent(planned, options);
-  const accept = planned.objections && consentsOf(options);
+  const accept = consentsOf(options);
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to, accept }));
   const differences = planned.apps.flatMap((app) => app.differences);
   // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
@@ -67,10 +67,7 @@ export async function listVersions(name: string, options: Addresses & ListingOpt
   await showListing(options, async () => {
     const list = await optional(marathonAt(options.marathon)[kind].versions(id, { embed: ["history"] }));
     const history = list?.history;
-    if (!history)
-      throw new CommandError(
-        "This server does not record which versions were healthy. It is Apache Marathon or an older Mesolite.",
-      );
+    if (!history) throw new CommandError("This server does not record which versions were healthy. It is Apache Marathon.");
     return { json: history, isCompact: true, text: () => versionTable(history) };
   });
 }

@@ -6,13 +6,14 @@ import { ClientError } from "@mesolite/client";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { fromMarathon, marathonAt, optional } from "../cluster/request.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { withPushedImages } from "../image/with-pushed-images.ts";
 import { queueRequest } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { cleanText, print, writeOut } from "../terminal/print.ts";
-import { appOfRun, checkSupport } from "./app-of-run.ts";
+import { appOfRun } from "./app-of-run.ts";
 import { followRun, throughFailover } from "./follow-run.ts";
 import { withLocalFiles } from "./local-files.ts";
 import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
@@ -129,12 +130,11 @@ function separatePassword(command: Command, typed: readonly string[]): void {
 async function run(args: readonly string[], options: RunOptions, command: Command): Promise<void> {
   checkOptions(options);
   // A wrong address must fail here, because later requests are repeated until a leader responds.
-  const { frameworkId } = await fromMarathon(options.marathon, marathonAt(options.marathon).info());
+  const { frameworkId } = await fromMarathon(options.marathon, checkedInfo(options.marathon));
   const app = options.app === undefined ? undefined : await appOfRun(options.app, options.marathon);
   const group = app === undefined ? (options.group ?? (await ownGroup(command))) : posix.dirname(app);
   const network = options.network ?? (await gangNetwork(options, group));
   const wanted = oneOffJob(args, group, { ...options, app, network });
-  await checkSupport(wanted, options.marathon);
   const pinned = JSON.parse(await withPushedImages(JSON.stringify(wanted), options.marathon)) as JobInput;
   const job = await withLocalFiles(pinned, options.marathon, options.upload);
   const hasOwnPeers = job.gang ?? job.run.framework;
@@ -184,7 +184,7 @@ function checkOptions(options: RunOptions): void {
 
 /**
  * The members of a gang choose their own ports, which a firewall closes on the host network. Without `--upload`, the command may
- * be from an earlier release, and depend on that network.
+ * depend on that network.
  */
 async function gangNetwork({ ranks, upload, app, marathon }: RunOptions, group: string): Promise<string[] | undefined> {
   if (ranks === undefined || upload === undefined || app !== undefined) return undefined;

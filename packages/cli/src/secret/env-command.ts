@@ -44,7 +44,7 @@ export function addEnvCommand(program: Command): void {
 }
 
 function rejectionText({ code, body }: ClientError): string {
-  return code === "routeNotFound" ? "This cluster is too old to store variables. Upgrade it first" : problemText(body);
+  return code === "routeNotFound" ? "Apache Marathon cannot store variables" : problemText(body);
 }
 
 function list(id: string, _words: unknown, options: Options): Promise<void> {

@@ -70,7 +70,7 @@ function bodyOf(value: Buffer): SecretInput {
 function secretRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, server, body }) =>
     code === "routeNotFound"
-      ? `${server} does not support secrets: it is Apache Marathon, or an older release of Mesolite`
+      ? `${server} does not support secrets: it is Apache Marathon`
       : problemText(body).replace(/'?\?force=true'?/, "--force"),
   );
 }

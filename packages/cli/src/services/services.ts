@@ -18,9 +18,7 @@ async function serviceListing(name: string | undefined, { marathon, json }: Addr
   const id = name === undefined || name === "/" ? undefined : idOf(name);
   const services = await optional(marathonAt(marathon).services.list(id === undefined ? {} : { app: id }));
   if (!services)
-    throw new CommandError(
-      'This Marathon cannot list services: it is Apache Marathon, or an older release of Mesolite. Run "mesolite ps" to list the tasks.',
-    );
+    throw new CommandError('This Marathon cannot list services: it is Apache Marathon. Run "mesolite ps" to list the tasks.');
   if (services.length === 0 && id !== undefined)
     throw new CommandError(`No app or pod matches ${id}. Run "mesolite services" to list them.`);
   const listing = { json: services, isCompact: true, empty: "There are no apps or pods." };
@@ -40,10 +38,7 @@ async function serviceListing(name: string | undefined, { marathon, json }: Addr
 /** Proxies confirm a port within milliseconds, and the largest range within a few seconds. */
 const confirmTimeoutMs = 10_000;
 
-/**
- * Prints the addresses and problems of the services that `apply` has deployed, and returns those services. A Marathon before 0.1.0
- * of 2026-12-29 has none.
- */
+/** Prints the addresses and problems of the services that `apply` has deployed, and returns those services. */
 export async function printAppliedServices(
   marathon: string,
   isOurs: (id: string) => boolean,

@@ -116,7 +116,7 @@ function printResult(command: Command, json: unknown, text: string, warnings?: r
 function teamRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, server, message }) =>
     code === "routeNotFound"
-      ? `${server} does not support teams. This command needs a cluster from "mesolite init" whose masters run this release`
+      ? `${server} does not support teams. This command needs a cluster from "mesolite init"`
       : cleanText(message),
   );
 }

@@ -54,7 +54,7 @@ export function teamChangeOf(
   return {
     guarantee: guarantee && edited(current?.guarantee, guarantee),
     limit: newLimit,
-    // A server before 0.5.0 rejects the field, and a changed limit is enforced without it.
+    // A changed limit is enforced without this field.
     enforcesDiskLimit: (isDiskLimitRepeated && !current?.enforcesDiskLimit) || undefined,
     weight,
     preemptible,

@@ -1,6 +1,8 @@
 import { spanText } from "@mesolite/base";
 import type { Command } from "commander";
-import { addAddresses } from "../cluster/addresses.ts";
+import { addAddresses, type Addresses } from "../cluster/addresses.ts";
+import { fromMarathon } from "../cluster/request.ts";
+import { checkedInfo } from "../cluster/version-check.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError, report } from "../report.ts";
@@ -52,7 +54,9 @@ async function resumeToken(name: string, team: string | undefined, command: Comm
 }
 
 async function createToken(name: string, command: Command): Promise<void> {
-  const { team, projects, expires, json } = command.opts<{ team?: string; projects?: string; expires: string; json?: true }>();
+  const { team, projects, expires, json, marathon } = command.opts<
+    Addresses & { team?: string; projects?: string; expires: string; json?: true }
+  >();
   const lifetime = typedDurationMs(expires);
   if (!lifetime.ok || lifetime.value < 1_000 || lifetime.value > 366 * 86_400_000)
     throw new CommandError(`--expires: expected a time from 1s to 366d, got "${expires}"`);
@@ -62,13 +66,9 @@ async function createToken(name: string, command: Command): Promise<void> {
     projects: projects?.split(",").map((one) => one.trim()),
     lifetimeSeconds: Math.round(lifetime.value / 1_000),
   };
+  // A server that ignores `projects` would create a token for the whole team.
+  if (body.projects) await fromMarathon(marathon, checkedInfo(marathon));
   const created = await clusterRequest(clusterClientOf(command).call("POST /tokens", { body }));
-  if (body.projects && !created.projects) {
-    await clusterRequest(
-      clusterClientOf(command).call("DELETE /tokens/{name}", { params: { name }, query: { team: created.team } }),
-    );
-    throw new CommandError("This cluster is too old to limit a token to projects. Upgrade it first");
-  }
   if (!json)
     writeErr(
       `The token for the team ${created.team} expires in ${spanText(lifetime.value)}, and is shown only once. Use it as MESOLITE_TOKEN.\n`,

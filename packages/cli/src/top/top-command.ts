@@ -62,6 +62,6 @@ async function query(view: string, appId: string | undefined, { master, marathon
 function rejectionText(server: string): Parameters<typeof required>[1] {
   return ({ status, body, url }) =>
     status === 404
-      ? `This ${server} does not report resource usage: it is not Mesolite, or it is an older release`
+      ? `This ${server} does not report resource usage: it is not Mesolite`
       : `${url} returned ${status}: ${problemText(body).slice(0, 300)}`;
 }

@@ -37,7 +37,7 @@ Examples:
 
 async function usageListing({ master, since, until, role, by, csv }: Options): Promise<Listing> {
   const usage = await required(masterAt(master).usage({ since, until, role, groupBy: by }), ({ status, body, url }) => {
-    if (status === 404) return "This master does not record usage: it is Apache Mesos, or an older release of Mesolite";
+    if (status === 404) return "This master does not record usage: it is Apache Mesos";
     if (status === 400) return body.replace(/^Invalid '(\w+)'/, "Invalid --$1");
     return `${url} returned ${status}: ${body.slice(0, 300)}`;
   });

@@ -1,5 +1,4 @@
 import { isIPv4 } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { NewUser, User } from "@mesolite/api";
 import { agentPassword, isClusterPassword } from "@mesolite/net";
 import type { Command } from "commander";
@@ -22,13 +21,6 @@ interface UserOptions {
   readonly role?: User["role"];
   readonly group?: readonly string[];
   readonly runAs?: readonly string[];
-}
-
-const reloadMs = 1_000;
-
-/** A master before 0.4.0 responds before its daemons have reloaded their files, but a script may use the change next. */
-async function applied<T>(request: Promise<T>): Promise<T> {
-  return (await Promise.all([clusterRequest(request), sleep(reloadMs)]))[0];
 }
 
 function printResult(command: Command, result: unknown, text: string): Promise<void> {
@@ -56,7 +48,7 @@ export async function addUser(command: Command): Promise<void> {
   if (role === undefined)
     throw new CommandError("The role is missing: add --role admin, --role viewer, or --group ID for a deployer");
   if (role === "deployer" && !groups) throw new CommandError("A deployer needs a group: add --group ID, as in --group /shop");
-  const user = await applied(clusterClientOf(command).addUser({ name, role, groups, runAs }));
+  const user = await clusterRequest(clusterClientOf(command).addUser({ name, role, groups, runAs }));
   const kind = role === "framework" ? "framework account" : role;
   await printResult(command, user, `Added the ${kind} ${name}.\n${passwordText(user)}${policyText(user)}`);
 }
@@ -70,7 +62,7 @@ export async function printIdentity(command: Command): Promise<void> {
 export async function removeUser(command: Command): Promise<void> {
   const [name = ""] = command.args;
   const users = (await ifAvailable(clusterClientOf(command).users())) ?? [];
-  await applied(clusterClientOf(command).removeUser(name));
+  await clusterRequest(clusterClientOf(command).removeUser(name));
   await printResult(
     command,
     { removed: name },
@@ -81,7 +73,7 @@ export async function removeUser(command: Command): Promise<void> {
     writeErr(`Warning: ${name} added these users, and may know their passwords: ${cleanText(added.join(", "))}.\n`);
   if (users.some((user) => user.name === name && user.role === "admin"))
     writeErr(`An administrator may have kept the cluster's keys. To replace them, run "mesolite cluster rotate-keys".\n`);
-  // Removing a channel unasked could leave a team without notifications. A release before 0.4.0 has none.
+  // Removing a channel unasked could leave a team without notifications.
   const { channels = [] } = (await ifAvailable(clusterClientOf(command).call("GET /channels"))) ?? {};
   for (const { name: channel, target } of channels.filter(({ createdBy }) => createdBy === name))
     writeErr(
@@ -92,7 +84,7 @@ export async function removeUser(command: Command): Promise<void> {
 export async function resetPassword(command: Command): Promise<void> {
   const client = clusterClientOf(command);
   const name = command.args[0] ?? (await clusterRequest(client.whoami())).principal;
-  const user = await applied(client.resetPassword(name));
+  const user = await clusterRequest(client.resetPassword(name));
   await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
   storePassword(command, user);
   for (const token of user.suspended ?? [])

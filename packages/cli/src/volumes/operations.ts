@@ -26,7 +26,7 @@ const maxOutageMs = 120_000;
 export function volumeRequest<T>(request: Promise<T>): Promise<T> {
   return required(request, ({ code, server, body }) =>
     code === "routeNotFound" || code === "methodNotAllowed"
-      ? `${server} cannot do this: it is Apache Marathon, or an older release of Mesolite`
+      ? `${server} cannot do this: it is Apache Marathon`
       : problemText(body),
   );
 }

@@ -22,8 +22,7 @@ export function findVolumes(marathon: string, scope = "/", all?: true): Promise<
 
 async function requireVolumes(marathon: string, scope?: string, all?: true): Promise<readonly Volume[]> {
   const volumes = await findVolumes(marathon, scope, all);
-  if (!volumes)
-    throw new CommandError("This Marathon cannot list volumes: it is Apache Marathon, or an older release of Mesolite.");
+  if (!volumes) throw new CommandError("This Marathon cannot list volumes: it is Apache Marathon.");
   return volumes;
 }
 

@@ -55,7 +55,7 @@ export async function convertPasted({ text, name, group }: api.PastedProject, ca
 
   const ports = compose.portRequestsOf(project);
   const planned = ports.length > 0 ? await read<api.PortPlan>(call, "/v2/services::plan", { group: id, ports }) : undefined;
-  const { apps, problems } = compose.withPlannedPorts(project, planned?.ports);
+  const { apps, problems } = compose.withPlannedPorts(project, planned?.ports ?? []);
   const { secrets, generated } = releaseSecretsOf([project]);
   const { directory: _, ...origin } = project.origin;
   const release = {
@@ -132,7 +132,7 @@ async function clusterInputOf(
   const traefikApp = compose.findTraefik(id, labelled, others);
   return {
     network: network && { isolation: network.isolation, usedByOthers },
-    cluster: { apps: new Map(), volumes, images, pins, traefikApp, isOlderRelease: false, hasObjections: true },
+    cluster: { apps: new Map(), volumes, images, pins, traefikApp },
   };
 }
 

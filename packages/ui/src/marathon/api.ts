@@ -97,9 +97,7 @@ export type StoredVersion = Pick<api.VersionRecord, "version" | "health" | "prin
 /** The stored versions, newest first. */
 export async function fetchVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {
   const client = app.pod ? marathon.pods : marathon.apps;
-  const { versions: all, history } = await client.versions(app.id, { embed: ["history"], signal });
-  // A leader before 0.1.0 of 2026-12-29 returns no history.
-  return history ?? all.map((version) => ({ version, health: "unknown" }));
+  return (await client.versions(app.id, { embed: ["history"], signal })).history ?? [];
 }
 
 export function fetchVersion(app: Named, version: string, signal?: AbortSignal): Promise<Draft> {

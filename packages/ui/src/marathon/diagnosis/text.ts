@@ -50,7 +50,6 @@ export function warningTexts({ warnings = [], warningDetails }: AppPlan): string
   return warnings.map((text, i) => translateKeepingAddresses(warningDetails?.[i], text, zh.warning));
 }
 
-/** @param detail absent if the leader runs a release before 0.1.0 of 2026-12-29 */
 export function masterProblemText(english: string, detail: MasterProblem | undefined): string {
   return translate(detail, english, zh.masterProblem);
 }

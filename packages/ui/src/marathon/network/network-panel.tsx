@@ -4,7 +4,6 @@ import { type ReactNode, lazy, Suspense, useState } from "react";
 import { Button } from "../../shared/button.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { useRequest } from "../../shared/use-request.ts";
-import { isGone } from "../api.ts";
 import { marathon } from "../client.ts";
 import { serviceQuery } from "../services/service.ts";
 import { networkMessages as messages } from "./messages.ts";
@@ -13,10 +12,9 @@ const ConnectionSteps = lazy(async () => ({ default: (await import("./connection
 
 /** Shows the networks of an app or pod and how to reach it from a laptop, and tests its connections. */
 export function NetworkPanel({ appId }: { appId: string }): ReactNode {
-  const { data: service, error } = useQuery(serviceQuery(appId));
+  const { data: service } = useQuery(serviceQuery(appId));
   const [to, setTo] = useState("");
   const test = useRequest(() => marathon.networks.explain({ from: appId, to }));
-  if (isGone(error)) return null;
   const networks = service?.addresses.some(({ allPorts }) => allPorts) ? (service.networks ?? []) : [];
   const command = `mesolite port-forward ${appId} ${forwardedPort(service)}`;
   return (

@@ -2,7 +2,6 @@ import type { ServiceAddress } from "@mesolite/api";
 import { withPublicAddresses } from "@mesolite/client";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { isGone } from "../api.ts";
 import { serviceProblemText } from "../diagnosis/text.ts";
 import { serviceMessages as messages } from "./messages.ts";
 import { serviceQuery } from "./service.ts";
@@ -10,7 +9,6 @@ import { serviceQuery } from "./service.ts";
 /** Shows where clients reach an app or pod, and why it receives no traffic. */
 export function Addresses({ appId }: { appId: string }): ReactNode {
   const { data: service, error } = useQuery(serviceQuery(appId));
-  if (isGone(error)) return null; // The leader is a release before 0.1.0 of 2026-12-29.
   const isIsolated = service?.addresses.some(({ isolated }) => isolated) === true;
   return (
     <section className="card pad addresses" aria-label={messages.addresses}>

@@ -1,6 +1,5 @@
 import type { ServiceEndpoint, ServiceStatus } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
-import { isGone } from "../api.ts";
 import { marathon } from "../client.ts";
 
 /** Marathon sends no event when a proxy connects, or when an instance starts to drain. */
@@ -11,14 +10,14 @@ export const serviceQuery = (id: string) =>
   queryOptions({
     queryKey: ["services", id],
     queryFn: async ({ signal }) => (await marathon.services.list({ app: id, signal })).find((one) => one.id === id) ?? null,
-    refetchInterval: ({ state }) => (isGone(state.error) ? false : pollMs),
+    refetchInterval: pollMs,
   });
 
 /** The IDs of the agents from which Marathon is moving its instances. */
 export const evacuatedAgents = queryOptions({
   queryKey: ["evacuations"],
   queryFn: async ({ signal }) => (await marathon.evacuations.list({ signal })).map(({ agentId }) => agentId),
-  refetchInterval: ({ state }) => (isGone(state.error) ? false : pollMs),
+  refetchInterval: pollMs,
 });
 
 /** Whether a proxy or a virtual IP balances traffic over the instances. */

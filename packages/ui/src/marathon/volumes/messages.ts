@@ -34,7 +34,6 @@ export const volumeMessages = catalogue({
     noVolumesOf: (id: string) => `${id} has no persistent volumes.`,
     onlyPermitted: "The list only includes apps and pods for which you have the view_apps permission.",
     notLoaded: "The volumes could not be loaded",
-    unsupported: "The Marathon leader does not provide /v2/volumes. Upgrade it to list and delete volumes here.",
     states: {
       "in-use": "In use",
       suspended: "Suspended",
@@ -119,7 +118,6 @@ export const volumeMessages = catalogue({
     noVolumesOf: (id) => `${id} 没有持久卷。`,
     onlyPermitted: "列表只包含您拥有 view_apps 权限的应用和容器组。",
     notLoaded: "无法加载持久卷",
-    unsupported: "当前的 Marathon 领导者不提供 /v2/volumes。升级后即可在此查看和删除持久卷。",
     states: { "in-use": "使用中", suspended: "已暂停", retained: "已保留", deleting: "删除中", missing: "缺失" },
     stateNotes: {
       suspended: "所有者已缩容，扩容时会重新使用这些数据。",

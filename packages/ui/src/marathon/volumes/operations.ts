@@ -3,7 +3,6 @@ import { MarathonClient } from "@mesolite/client";
 import { queryOptions } from "@tanstack/react-query";
 import { clientOptions, untilCancelled } from "../../shared/http.ts";
 import { withSession } from "../../shared/session.ts";
-import { isGone } from "../api.ts";
 import { uploadFile } from "../upload-file.ts";
 
 /** Marathon may read the backup repository before it responds. */
@@ -18,7 +17,7 @@ export function isActive({ finishedAt }: VolumeOperation): boolean {
 export const operations = queryOptions({
   queryKey: ["volumeOperations"],
   queryFn: ({ signal }) => marathon.volumeOperations.list({ signal }),
-  refetchInterval: ({ state }) => !isGone(state.error) && (state.data?.some(isActive) ? activePollMs : idlePollMs),
+  refetchInterval: ({ state }) => (state.data?.some(isActive) ? activePollMs : idlePollMs),
 });
 
 export const backups = (target: string) =>

@@ -2,11 +2,11 @@ import type { Volume } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi, useNavigate } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useMemo, useState } from "react";
-import { MaybeStale, Banner } from "../../shared/banner.tsx";
+import { MaybeStale } from "../../shared/banner.tsx";
 import { type Chip, Chips } from "../../shared/chips.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
-import { apps, isGone } from "../api.ts";
+import { apps } from "../api.ts";
 import { messages } from "../messages.ts";
 import { volumeMessages } from "./messages.ts";
 import { OperationList } from "./operation-list.tsx";
@@ -32,7 +32,7 @@ export function VolumesPage(): ReactNode {
           </Link>
         )}
       </div>
-      {isGone(error) ? <Banner>{volumeMessages.unsupported}</Banner> : <Problem error={error} what={volumeMessages.notLoaded} />}
+      <Problem error={error} what={volumeMessages.notLoaded} />
       <OperationList scope={app} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>

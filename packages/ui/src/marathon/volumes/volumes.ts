@@ -1,7 +1,6 @@
 import type { VolumeResponse } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
 import { marathon } from "../client.ts";
-import { isGone } from "../api.ts";
 
 /** Volumes are polled, because Marathon sends no events for them. */
 const pollMs = 5000;
@@ -11,7 +10,7 @@ export const volumes = (app: string | undefined) =>
   queryOptions({
     queryKey: ["volumes", app],
     queryFn: ({ signal }) => marathon.volumes.list({ app, all: true, signal }),
-    refetchInterval: ({ state }) => (isGone(state.error) ? false : pollMs),
+    refetchInterval: pollMs,
   });
 
 /**

@@ -1,0 +1,25 @@
+/**
+ * The only place where the CLI asks how old a cluster is. Marathon reports the version of Apache's API instead of its own, but it
+ * has objections exactly from the oldest supported release on.
+ */
+import type { Info, Objection, Plan } from "@mesolite/api";
+import { CommandError } from "../report.ts";
+import { marathonAt } from "./request.ts";
+
+const oldestRelease = "0.5.0";
+
+const refusal = `This cluster is older than Mesolite ${oldestRelease}, which this CLI needs. Nothing was changed.
+Upgrade the cluster to ${oldestRelease} with the CLI of ${oldestRelease} first.`;
+
+/** Reads `/v2/info`. Apache Marathon passes the check. @throws ClientError, or CommandError if the cluster is too old */
+export async function checkedInfo(marathon: string): Promise<Info> {
+  const info = await marathonAt(marathon).info({ embed: ["hasObjections"] });
+  if (info.buildref === "mesolite" && !info.hasObjections) throw new CommandError(refusal);
+  return info;
+}
+
+/** For a command that starts with a dry run which Apache Marathon lacks. @throws CommandError if the cluster is too old */
+export function checkedObjections({ objections }: Pick<Plan, "objections">): readonly Objection[] {
+  if (!objections) throw new CommandError(refusal);
+  return objections;
+}
