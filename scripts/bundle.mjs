@@ -45,6 +45,7 @@ const { output } = await build.write({
         name: "cli-base",
         test: /cli\/src\/(contexts\/(select|machine)-context|daemon\/require-linux|logs\/note)\.ts|member-server\/src\/machine\/layout\.ts/,
       },
+      { name: "log-pattern", test: /api\/src\/log-pattern\.ts|runtime\/src\/unless-slow\.ts/ },
       // Every command that contacts a cluster loads these clients together.
       { name: "client", test: /packages\/client\/src\/(machine-names|marathon-client|mesos-client|node-transport)\.ts/ },
     ],

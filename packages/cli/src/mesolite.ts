@@ -4,9 +4,6 @@ import { readFileSync } from "node:fs";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { aliases, commands, programWith } from "./commands.ts";
 import { fullHelp, shortHelp } from "./help-text.ts";
-import { surviveOutputErrors } from "./terminal/print.ts";
-
-surviveOutputErrors();
 
 /** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate argument. */
 const words = withCommandFirst(process.argv.slice(2));
@@ -17,19 +14,18 @@ const [first, ...rest] = typed;
 // `mesolite help logs` is the same as `mesolite logs --help`.
 const [name = "help", args] = first === "help" && /^\w/.test(rest[0] ?? "") ? [rest[0], ["--help"]] : [first, rest];
 
-// These texts contain no data from the cluster, so they do not need the escaping in print.ts.
+// These texts contain no data from the cluster, so they do not need the escaping in print.ts. The console ignores a closed pipe.
 if (name === "--version" || name === "-V") {
   // This file always runs from dist/. Importing `mesoliteVersion` would load three more files.
   const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as { version: string };
-  process.stdout.write(`mesolite ${version} (speaks Mesos ${mesosVersion})\n`);
+  console.log(`mesolite ${version} (speaks Mesos ${mesosVersion})`);
 } else if (name === "help" || name === "--help" || name === "-h") {
-  process.stdout.write(args.includes("--all") || args.includes("-a") ? fullHelp : shortHelp);
-} else if (name === "__complete") {
-  await (await import("./completion/print-completions.ts")).printCompletions(args);
-} else if (Object.hasOwn(commands, aliases[name] ?? name)) {
-  await run(aliases[name] ?? name);
+  console.log((args.includes("--all") || args.includes("-a") ? fullHelp : shortHelp).trimEnd());
 } else {
-  await runService();
+  (await import("./terminal/print.ts")).surviveOutputErrors();
+  if (name === "__complete") await (await import("./completion/print-completions.ts")).printCompletions(args);
+  else if (Object.hasOwn(commands, aliases[name] ?? name)) await run(aliases[name] ?? name);
+  else await runService();
 }
 
 /** As with Docker and kubectl, `--context` may precede the command. */
