@@ -160,6 +160,8 @@ export class VolumeGuard {
     return {
       ...inner,
       launch: (spec, attempt, progress) => {
+        const missing = volumesOf(spec).map(missingHostPath).find(Boolean);
+        if (missing !== undefined) return Promise.resolve(failedLaunch(missing));
         const launch = (): Promise<LaunchOutcome> => inner.launch(spec, attempt, progress);
         const volumes = this.#volumesOf(spec);
         return volumes.length + hostMountsOf(spec).length === 0 ? launch() : this.#launch(spec, volumes, launch);
@@ -198,7 +200,6 @@ export class VolumeGuard {
       const [problem] = [
         ...volumes.flatMap((volume) => this.diskProblem(volume) ?? []),
         ...hostMountsOf(spec).flatMap((path) => hostPathProblem(this.#workDir, path) ?? []),
-        ...volumesOf(spec).flatMap((volume) => missingHostPath(volume) ?? []),
       ];
       if (problem !== undefined) return failedLaunch(problem);
       const markers = volumes.map((volume) => this.stateDir(volume));
