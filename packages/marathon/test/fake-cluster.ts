@@ -90,6 +90,8 @@ export class FakeCluster {
   hasMaster = true;
   /** The ids of unreachable agents. The master does not offer their resources. */
   readonly away = new Set<string>();
+  /** The ids of the agents that the master lists as deactivated. */
+  readonly inactive = new Set<string>();
   readonly calls: scheduler.Call[] = [];
   readonly published: { type: string; data: Json; about: readonly string[] }[] = [];
   /** The principal of API requests, for tests with authentication. */
@@ -489,7 +491,7 @@ export class FakeCluster {
       .map(({ id: agentId, hostname: host, attributes = [], cpus, mem, gpus = 0, more }) => ({
         ip: more?.url?.address.ip,
         agent: { agentId, host, attributes },
-        isActive: true,
+        isActive: !this.inactive.has(agentId),
         resources: this.reservations.of(agentId),
         total: { cpus, mem, disk: 10_000, gpus },
       }));

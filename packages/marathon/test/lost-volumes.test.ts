@@ -89,3 +89,16 @@ it.each(["a deletion", "the timeout"])("replaces only the vanished volume after 
   const inUse = listed(c).filter(({ state }) => state === "in-use");
   expect([c.running().length, inUse.map(({ id }) => id)]).toEqual([1, [expect.not.stringContaining(data.id), logs.id]]);
 });
+
+it("reports a missing volume soon after its agent is reactivated", () => {
+  const c = runningDatabase({ data: 100 });
+  const { agent, info } = c.running()[0];
+  c.inactive.add(agent.id);
+  c.reservations.missed(agent.id, []);
+  c.update(info.task_id.value, "TASK_FAILED");
+  c.advance(1_500_000);
+  expect(listed(c)[0].state).not.toBe("missing");
+  c.inactive.clear();
+  c.advance(20_000);
+  expect(listed(c)[0].state).toBe("missing");
+});
