@@ -100,11 +100,12 @@ function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: R
  * the agent in Marathon's record, it counts as the same agent, even if its ID has changed.
  */
 function findMissing(
-  { state, nowMs }: Turn,
+  turn: Turn,
   listed: ReadonlySet<string>,
   activeAgents: ReadonlySet<string>,
   holders: ReadonlyMap<string, AgentInfo>,
 ): void {
+  const { state, nowMs } = turn;
   const { missing, retained, polledAtMs } = state.volumes;
   const idle: InstanceVolumes[] = [...retained.values()].filter(({ sinceMs }) => sinceMs < polledAtMs);
   for (const instance of state.instances.withReservation()) {
@@ -116,7 +117,11 @@ function findMissing(
   for (const { instanceId, agent, volumes } of idle) {
     const holder = holders.get(instanceId);
     const { agentId } = holder?.host === agent.host ? holder : agent;
-    for (const { uuid } of confirmedVolumes(volumes)) if (activeAgents.has(agentId) && !listed.has(uuid)) missing.add(uuid);
+    const unlisted = confirmedVolumes(volumes).filter(({ uuid }) => !listed.has(uuid));
+    if (activeAgents.has(agentId)) for (const { uuid } of unlisted) missing.add(uuid);
+    // No event would show that the agent is active again, and still lacks the volume for which an instance waits.
+    else if (unlisted.length > 0 && state.agents.byId.has(agentId) && state.instances.get(instanceId)?.goal === "Running")
+      pollWithin(turn, absentPollIntervalMs);
   }
 }
 
