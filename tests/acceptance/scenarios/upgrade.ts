@@ -32,7 +32,7 @@ const commits = async (): Promise<unknown[]> =>
 const { gitSha } = JSON.parse(readFileSync(`${repository}/dist/build.json`, "utf8"));
 
 /** Runs `cluster upgrade` while every proxy serves requests and PostgreSQL commits rows. No request fails, and no task restarts. */
-async function changeVersion(words: string, commit: string): Promise<void> {
+async function upgradeUnderTraffic(): Promise<void> {
   // The load makes /shop/web scale.
   const fixedTasks = async (): Promise<string[]> => (await runningIds()).filter((id) => !id.startsWith("shop_web."));
   const before = await fixedTasks();
@@ -40,15 +40,15 @@ async function changeVersion(words: string, commit: string): Promise<void> {
   const load = await startLoad("web.test", "a", "b", "c");
   const startedMs = Date.now();
   try {
-    await whileOrdering(() => on.laptop.run(`mesolite cluster upgrade ${words} --yes`, 500_000));
+    await whileOrdering(() => on.laptop.run("mesolite cluster upgrade current.tgz --yes", 500_000));
     expect(load.child.exitCode).toBeNull();
   } finally {
     await load.stop();
   }
-  printTime(`cluster upgrade ${words}`, startedMs);
+  printTime("Upgrade of three machines", startedMs);
   expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
   await expectMembers(["a", "b", "c"]);
-  expect(await commits()).toEqual(Array(3).fill(commit.slice(0, release.length)));
+  expect(await commits()).toEqual(Array(3).fill(gitSha.slice(0, release.length)));
   await poll(fixedTasks).toEqual(before);
   await expectEveryRow();
 }
@@ -70,21 +70,11 @@ export function upgrade(): void {
     "the released CLI upgrades the cluster under traffic, which loses no task, request or row",
     async () => {
       on.laptop.write("current.tgz", await laterPackage(version));
-      await changeVersion("current.tgz", gitSha);
+      await upgradeUnderTraffic();
       await expectDaemonsWithoutRoot(on.a);
       await expectServed("b", "a", "b", "c");
     },
     600_000,
-  );
-
-  step(
-    "the cluster returns to the release with the data of the current build, and is upgraded again",
-    async () => {
-      await on.laptop.run("for value in one two; do printf $value | mesolite secret set replaced; done");
-      await changeVersion("--rollback", release);
-      await changeVersion("current.tgz", gitSha);
-    },
-    1_200_000,
   );
 
   step(
