@@ -146,7 +146,7 @@ export function printTime(what: string, sinceMs: number, target = ""): void {
   console.log(`${what}: ${((Date.now() - sinceMs) / 1_000).toFixed(1)} s (${notes.join(", ")})`);
 }
 
-export const poll = <T>(read: () => Promise<T>) => expect.poll(read, { interval: 1_000, timeout: waitMs });
+export const poll = <T>(read: () => Promise<T>) => expect.poll(() => read(), { interval: 1_000, timeout: waitMs });
 export const asAdmin = (words: string): Promise<string> => on.laptop.run(`mesolite ${words}`);
 export const asDeployer = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=ann mesolite ${words}`);
 export const applyLines = (app: object, options = ""): string =>
