@@ -131,7 +131,7 @@ export async function writeOutsideVolumes(trial: Trial, random: Random): Promise
   await side.expectContent("/uploads/invoice", "paid");
   await trial.run(side.applying({ environment: { RELEASE: "2" } }));
   const [, copy] = await side.explains(/"(mesolite cp .*)"/);
-  await trial.run(`cd $(mktemp -d); ${copy} && grep -x paid uploads/invoice`);
+  await trial.run(`cd $(mktemp -d); ${copy} && grep -x paid files-*/invoice`);
   await trial.run(`mesolite rollback ${side.group}`);
   await side.expectContent("/uploads/invoice", "paid");
   await trial.expectRunning();

@@ -218,6 +218,7 @@ export const causeSchema = union(
         path: string("The directory in the container."),
         taskId,
         host,
+        command: string("The command that downloads the data."),
         keptMs: number("How much longer the agent keeps the data, unless its disk fills up."),
         waitMs: number("How much longer an instance waits for that machine.").optional(),
         text,

@@ -52,8 +52,22 @@ const planWarningSchema = union(
       "A volume keeps its size, because its data does not fit in the requested size, or its agent has no room.",
     ),
     object(
-      { code: literal("dataLeftBehind"), path: string("The directory in the container."), taskId: string("The task."), text },
+      {
+        code: literal("dataLeftBehind"),
+        path: string("The directory in the container."),
+        command: string("The command that downloads the data."),
+        text,
+      },
       "The new container of a Compose service starts without the data that the old one has outside its volumes.",
+    ),
+    object(
+      {
+        code: literal("retainedDataUnused"),
+        containerPath: string("The volume's path."),
+        command: string("The command that copies the retained data."),
+        text,
+      },
+      "An added volume starts empty, although an earlier instance has left a volume with that path.",
     ),
     object({ code: literal("passwordWithoutHttps"), claim: string("The route."), text }, "`basicAuth` works over plain HTTP."),
     object(

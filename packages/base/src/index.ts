@@ -31,6 +31,7 @@ export * from "./resolv-conf.ts";
 export * from "./result.ts";
 export { isSameJson } from "./is-same-json.ts";
 export * from "./same-bytes.ts";
+export * from "./shell-word.ts";
 export * from "./span-text.ts";
 export * from "./split-lines.ts";
 export * from "./turn.ts";

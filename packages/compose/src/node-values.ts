@@ -150,7 +150,3 @@ export function warnOfOtherKeys(node: Node | undefined, supported: readonly stri
   for (const [key, value] of entriesOf(node))
     if (!supported.includes(key) && (!key.startsWith("x-") || key === "x-mesolite")) problems.warn(value, ignoredText);
 }
-
-export function shellQuoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}

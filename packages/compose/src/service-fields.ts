@@ -1,7 +1,7 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
 import { resolve } from "node:path";
 import type { App } from "@mesolite/api";
-import { isSameJson, labelsWith, propertiesOf } from "@mesolite/base";
+import { isSameJson, labelsWith, propertiesOf, shellWord } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
 import { pathOf, type Project, readText, variablesAt } from "./load-project.ts";
 import {
@@ -16,7 +16,6 @@ import {
   optionalField,
   pairsOf,
   requiredField,
-  shellQuoted,
   textOf,
   warnOfOtherKeys,
   wordsOf,
@@ -125,7 +124,7 @@ export function beforeKillOf(service: Node, problems: Problems): object | undefi
     );
     const words = [...(variables.length > 0 ? ["env", ...variables] : []), ...wordsOf(requiredField(hook, "command"), problems)];
     const directory = optionalField(hook, "working_dir", textOf);
-    return `${directory === undefined ? "" : `cd ${shellQuoted(directory)} && `}exec ${words.map(shellQuoted).join(" ")}`;
+    return `${directory === undefined ? "" : `cd ${shellWord(directory)} && `}exec ${words.map(shellWord).join(" ")}`;
   });
   if (commands.length === 0) return undefined;
   return { cmd: commands.length === 1 ? commands[0] : commands.map((command) => `(${command})`).join(" && ") };

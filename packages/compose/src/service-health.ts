@@ -1,6 +1,7 @@
 import type { App, HealthCheck } from "@mesolite/api";
+import { shellWord } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
-import { booleanOf, countOf, field, optionalField, secondsOf, shellQuoted, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, countOf, field, optionalField, secondsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
@@ -36,7 +37,7 @@ export function healthCheckOf(service: Node, appId: string, { cluster, problems 
   const startInterval = Math.min(seconds("start_interval") ?? 5, intervalSeconds);
   const retries = optionalField(check, "retries", countOf) || inherited?.retries || 3;
   // Marathon runs `exec` with quoted words without a shell, which some images lack.
-  const value = (kind === "CMD" ? ["exec", ...words.map(shellQuoted)] : words).join(" ");
+  const value = (kind === "CMD" ? ["exec", ...words.map(shellWord)] : words).join(" ");
   return {
     protocol: "COMMAND",
     command: { value },

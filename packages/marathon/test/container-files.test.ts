@@ -68,10 +68,10 @@ it("a release starts clean, says where the old data is for a week, and a rollbac
   const { c, first } = clusterWith();
   const { version } = c.http("GET", app).json.app;
   const [plan] = c.http("PUT", `${app}?dryRun=true`, { cmd: "sleep 2" }).json.apps;
-  expect(plan.warnings).toEqual([expect.stringContaining(`"mesolite cp ${first}:/srv/uploads ."`)]);
+  expect(plan.warnings).toEqual([expect.stringContaining(`"mesolite cp ${first}:/srv/uploads files-`)]);
   send(c, "PUT", app, { cmd: "sleep 2" });
   expect(places(c)).toEqual([[expect.any(String), undefined]]);
-  expect(advice(c)).toContain(`"mesolite cp ${first}:/srv/uploads ."`);
+  expect(advice(c)).toContain(`"mesolite cp ${first}:/srv/uploads files-`);
   send(c, "PUT", app, { version });
   expect([places(c), advice(c)]).toEqual([[["host-0", first]], undefined]);
   send(c, "PUT", app, { cmd: "sleep 3" });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { listNotices, runToCompletion } from "../src/index.ts";
 import type { FakeCluster, FakeTask } from "./fake-cluster.ts";
-import { causeOf, listed, measure, runningDatabase } from "./measured-volumes.ts";
+import { causeOf, database, listed, measure, runningDatabase } from "./measured-volumes.ts";
 
 const residency = { taskLostBehavior: "RELAUNCH_AFTER_TIMEOUT", relaunchEscalationTimeoutSeconds: 100 };
 
@@ -101,4 +101,15 @@ it("reports a missing volume soon after its agent is reactivated", () => {
   c.inactive.clear();
   c.advance(20_000);
   expect(listed(c)[0].state).toBe("missing");
+});
+
+it("the plan that corrects a mistyped path names the retained data", () => {
+  const c = runningDatabase({ data: 100 });
+  const [{ id }] = listed(c);
+  c.http("DELETE", "/v2/apps/pg");
+  c.advance(30_000);
+  c.http("POST", "/v2/apps", database({ dta: 100 }));
+  c.advance(30_000);
+  const [{ warnings }] = c.http("PUT", "/v2/apps/pg?dryRun=true", database({ data: 100 })).json.apps;
+  expect(warnings).toEqual([expect.stringContaining(`"mesolite volumes restore /pg --from ${id.slice(0, 8)}"`)]);
 });

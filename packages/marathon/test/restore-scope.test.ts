@@ -120,3 +120,13 @@ describe("a restore of a stopped database", () => {
     expect([tasks(c), c.http("GET", "/v2/deployments").json]).toEqual([["db", "pool", "web"], []]);
   });
 });
+
+it("refuses to restore into an old copy, and names a volume that lacks its project", () => {
+  const c = running(mounting("/shop/db", named("data")));
+  const old = current(c, "/shop/data");
+  run(c, { kind: "backup", target: "/shop/db" });
+  run(c, { kind: "restore", target: "/shop/db" });
+  expect(plan(c, "restore", old).json.message).toContain(`"mesolite volumes restore /shop/data --from ${old}"`);
+  expect(run(c, { kind: "restore", target: "/shop/data", from: old }).step).toBe("done");
+  expect(plan(c, "restore", "data").json.message).toContain("Use its full name: /shop/data");
+});

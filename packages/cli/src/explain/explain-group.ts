@@ -9,7 +9,7 @@ import { hasProblem } from "./has-problem.ts";
 export interface GroupExplanation extends ReleaseList {
   readonly groupId: string;
   readonly apps: readonly AppSummary[];
-  /** The explanations of the apps that have a problem, or have recently failed requests. */
+  /** The explanations of the apps that have a problem, data outside volumes, or recently failed requests. */
   readonly problems: readonly Explanation[];
 }
 
@@ -30,8 +30,12 @@ export async function explainGroup(name: string, marathon: string): Promise<Grou
     groupId,
     ...list,
     apps,
-    problems: explained.flatMap((one) => (one && (hasProblem(one) || failsRequests(one)) ? one : [])),
+    problems: explained.flatMap((one) => (one && (hasProblem(one) || failsRequests(one) || hasLooseData(one)) ? one : [])),
   };
+}
+
+function hasLooseData({ causes }: Explanation): boolean {
+  return causes.some(({ kind }) => kind === "dataOutsideVolumes" || kind === "dataOfEndedTask");
 }
 
 /** The requests that a route's rules reject are not the service's failures. */

@@ -72,7 +72,7 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   const report = planReport({ ...planned, deployments: [] }, { isBrief: true });
   await print(
     planned.apps.length > 0
-      ? `Rolling back ${id} to release ${to}. Data stays as it is, and no migration runs.\n${report}\n`
+      ? `Rolling back ${id} to release ${to}. Volumes stay as they are, and no migration runs.\n${report}\n`
       : `${id} already has the definitions of release ${to}. The next rollback goes further back.\n`,
   );
   if (planned.apps.length === 0) for (const line of keptVariableLines(planned)) await print(`${line}\n`);

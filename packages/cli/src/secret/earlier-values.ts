@@ -53,6 +53,8 @@ const history: Run = (project, names, options) =>
 const restore: Run = async (project, names, { marathon, to: version }) => {
   const { body } = await request(marathonAt(marathon).earlierValues.restore({ project, names, version }));
   for (const value of body.values) await print(`${value.name} has the value of ${value.version} again\n`);
+  if (version === undefined)
+    await print('A second restore would undo this one. For an older value, pass its version from "history" to --to\n');
   await print(
     project
       ? `This takes effect with the next apply of ${project}\n`

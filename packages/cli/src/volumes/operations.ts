@@ -132,7 +132,9 @@ function nameOf({ kind, target, id }: VolumeOperation): string {
   return `${kind === "verify" ? "verification" : kind} of ${target} (${id.slice(0, 8)})`;
 }
 
-function planText({ kind, target, from, to, replaces, moves, stops, migrations, backup, message }: VolumeOperation): string {
+function planText(operation: VolumeOperation): string {
+  const { kind, target, from, to, volumeIds, replaces, moves, stops, migrations, backup, message } = operation;
+  const [oldId] = replaces && volumeIds.length === 1 ? volumeIds : [];
   const source = backup ? ` from ${backupText(backup)}` : "";
   const place = to === undefined ? "" : ` on ${to}`;
   const title =
@@ -145,7 +147,8 @@ function planText({ kind, target, from, to, replaces, moves, stops, migrations, 
     stops.length > 0 && `Restarts when the new copy is ready: ${stops.join(", ")}`,
     migrations && `Runs again before the services start: ${migrations.join(", ")}`,
     backup && "The restored data lacks all changes since that backup",
-    from !== undefined && `Any current data on ${from} is retained`,
+    from !== undefined &&
+      `Any current data on ${from} is retained${oldId ? `. To return to it: mesolite volumes restore ${target} --from ${oldId.slice(0, 8)}` : ""}`,
     message,
   ];
   return `${[title, ...notes].flatMap((line) => (line ? [cleanText(line)] : [])).join("\n  ")}\n`;

@@ -3,6 +3,7 @@ import { isSameJson } from "@mesolite/base";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
+import { downloadCommand } from "../model/left-files.ts";
 import { capacityBounds } from "../model/replace.ts";
 import { withheldPrivileges } from "../permissions/withheld-privileges.ts";
 import { scheduleText } from "../runspec/app/app-schedule.ts";
@@ -16,7 +17,7 @@ import { sized, shownApp } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
 import { differencesBetween, differencesOf } from "./differences.ts";
-import { addedVolumes, sizeChanges, volumeChanges, deletionsByApp } from "./volume-changes.ts";
+import { addedVolumes, sizeChanges, unusedData, volumeChanges, deletionsByApp } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** The effects of a change that Marathon can determine without querying the master. */
@@ -40,7 +41,7 @@ export function* summarizeChange(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
   );
   const apps: AppPlan[] = [];
-  // Clients up to 0.4.0 announce every volume in the plan of a removal as deleted, so the retained ones are left out.
+  // Clients announce every volume in the plan of a removal as deleted, so the retained ones are left out.
   const deletions = removal && deletionsByApp(now, removal, plan.change);
   const isolated = new Set(plan.isolates?.map(({ appId }) => appId));
   const listed = new Set<string>();
@@ -59,7 +60,7 @@ export function* summarizeChange(
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const [known, withheld = []] = [before, after].map((app) => (app ? withheldPrivileges(state.config, root, app) : []));
     const ofPolicy = isSameJson(known, withheld) ? [] : withheld;
-    const others = [...ofPolicy, ...(after && restarts ? leftData(now, after) : [])];
+    const others = [...ofPolicy, ...(after && restarts ? leftData(now, after) : []), ...unusedData(now, id, added, volumes)];
     const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, unchanged, before, others }) : [];
     apps.push({
       id,
@@ -92,7 +93,7 @@ export function* summarizeChange(
 function leftData({ state }: ReadContext, app: App): WithoutText<PlanWarning>[] {
   for (const { task, ...instance } of state.instances.ofApp(app.id).filter(hasLiveTask))
     if (task?.layerData && !continues(state, app, { ...instance, dataPath: task.layerData }))
-      return [{ code: "dataLeftBehind", path: task.layerData, taskId: task.id }];
+      return [{ code: "dataLeftBehind", path: task.layerData, command: downloadCommand(task.id, task.layerData) }];
   return [];
 }
 

@@ -1,4 +1,4 @@
-import type { Volume, VolumeChange } from "@mesolite/api";
+import type { PlanWarning, Volume, VolumeChange, WithoutText } from "@mesolite/api";
 import { counts, hasLiveTask, type Instance } from "../model/instance.ts";
 import { hasVolume, volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -72,6 +72,21 @@ export function addedVolumes(now: ReadContext, before: App, after: App): readonl
   const added = pathsOf(after).filter((path) => !pathsOf(before).includes(path));
   const used = added.length === 0 ? [] : instancesAfter(now, after).flatMap((one) => volumesAtLaunch(now.state, after, one));
   return added.filter((path) => used.filter(({ containerPath }) => containerPath === path).length < after.instances);
+}
+
+/** An instance that has a reservation cannot take over the volume of another, for example after a mistyped path is corrected. */
+export function unusedData(
+  { state }: ReadContext,
+  appId: string,
+  addedPaths: readonly string[],
+  changes: readonly VolumeChange[],
+): WithoutText<PlanWarning>[] {
+  return addedPaths.flatMap((containerPath) => {
+    const left = state.volumes.retained.ofApp(appId).flatMap((kept) => (isOldCopy(kept) ? [] : kept.volumes));
+    const unused = left.findLast((one) => one.containerPath === containerPath && !changes.some(({ id }) => id === one.uuid));
+    const command = `mesolite volumes restore ${appId} --from ${unused?.uuid.slice(0, 8)}`;
+    return unused ? { code: "retainedDataUnused", containerPath, command } : [];
+  });
 }
 
 /**

@@ -89,7 +89,9 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
     case "volumeKeepsSize":
       return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition requests ${warning.requestedMiB} MiB`;
     case "dataLeftBehind":
-      return `the new container starts without the data in ${warning.path}, which is not in a volume. The old copy stays for a week: a rollback returns to it, and "mesolite cp ${warning.taskId}:${warning.path} ." downloads it`;
+      return `the new container starts without the data in ${warning.path}, which is not in a volume. The old copy stays for a week: a rollback returns to it, and "${warning.command}" downloads it`;
+    case "retainedDataUnused":
+      return `the new volume "${warning.containerPath}" starts empty, although a retained volume has that path. To use its data, run "${warning.command}" afterwards`;
     case "passwordWithoutHttps":
       return `browsers send the password of ${warning.claim} unencrypted. Add "tls", unless a load balancer in front provides HTTPS`;
     case "portBypassesRule":

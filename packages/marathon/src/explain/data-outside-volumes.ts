@@ -1,6 +1,6 @@
 import type { Cause, WithoutText } from "@mesolite/api";
 import { isComposeService, spanText } from "@mesolite/base";
-import { filesIdOf, filesLifetimeMs, holdsFiles } from "../model/left-files.ts";
+import { downloadCommand, filesIdOf, filesLifetimeMs, holdsFiles } from "../model/left-files.ts";
 import type { App } from "../runspec/app/app.ts";
 import { awaitedFiles } from "../state/container-files.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -35,12 +35,12 @@ export function dataOfEndedTasks(state: MarathonState, app: App, nowMs: number):
     .slice(0, maxEndedTasks)
     .map(({ filesId, dataPath: path = "", taskId, host, endedAtMs }) => {
       const times = { keptMs: endedAtMs + filesLifetimeMs - nowMs, waitMs: awaited.get(filesId) };
-      return { kind: "dataOfEndedTask", path, taskId, host, ...times };
+      return { kind: "dataOfEndedTask", path, taskId, host, command: downloadCommand(taskId, path), ...times };
     });
 }
 
-export function dataOfEndedTaskText({ path, taskId, host, keptMs, waitMs }: DataOfEndedTask): string {
+export function dataOfEndedTaskText({ path, command, host, keptMs, waitMs }: DataOfEndedTask): string {
   return waitMs === undefined
-    ? `the data that an earlier container had in ${path} stays on ${host} for ${spanText(keptMs)}. To get it, run "mesolite cp ${taskId}:${path} ."`
+    ? `the data that an earlier container had in ${path} until ${spanText(filesLifetimeMs - keptMs)} ago stays on ${host} for ${spanText(keptMs)}. To get it, run "${command}"`
     : `waiting for ${host}, which has its data in ${path}. In ${spanText(waitMs)}, it starts elsewhere without that data. "mesolite drain ${host}" ends the wait`;
 }

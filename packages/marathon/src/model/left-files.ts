@@ -1,4 +1,5 @@
 /** What the replicas of Compose services have written outside their volumes. The agents keep the files of an ended task in its sandbox. */
+import { shellWord } from "@mesolite/base";
 import { type AgentInfo, hasLiveTask, type Instance, isUnreachable } from "./instance.ts";
 
 export interface LeftFiles extends Pick<Instance, "runSpecVersion" | "configVersion">, Pick<AgentInfo, "agentId" | "host"> {
@@ -36,6 +37,11 @@ export function newContainerFiles(records: readonly ReplicaFiles[]): ContainerFi
   for (const { appId, replica, left } of records)
     byApp.set(appId, (byApp.get(appId) ?? new Map<number, readonly LeftFiles[]>()).set(replica, left));
   return { byApp, awaited: new Map() };
+}
+
+/** Each instance gets its own directory, so that one download does not overwrite another. */
+export function downloadCommand(taskId: string, path: string): string {
+  return `mesolite cp ${shellWord(`${taskId}:${path}`)} files-${/instance-(\w+)/.exec(taskId)?.[1] ?? taskId}`;
 }
 
 export function filesIdOf({ task }: Instance): string | undefined {

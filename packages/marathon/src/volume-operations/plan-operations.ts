@@ -9,6 +9,7 @@ import { absoluteId, checkAppId, parentId, segmentsOf } from "../runspec/path-id
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { agentsOnHost } from "../state/known-agents.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isOldCopy } from "../state/volume-state.ts";
 import { connectedVolumes } from "../state/volume-users.ts";
 import type { ReadContext } from "../turn.ts";
 import { targetsOf } from "../volume-backups/current-volumes.ts";
@@ -169,8 +170,14 @@ function targetOf({ state, request, original }: SourceContext, caller: Caller | 
 }
 
 /** An app or job stands for the volumes that it writes in its own project. A move takes all that it mounts, and any can be read. */
-function ownPart(state: MarathonState, { kind }: VolumeOperationRequest, target: Target): Result<Target, Refusal> {
+function ownPart(state: MarathonState, request: VolumeOperationRequest, target: Target): Result<Target, Refusal> {
+  const { kind } = request;
   if (kind === "move" || kind === "export" || kind === "download") return ok(target);
+  const kept = target.isVolumeId ? state.volumes.retained.get(target.selections[0]?.set.current?.instanceId ?? "") : undefined;
+  if (isReplacing(request) && kept && isOldCopy(kept) && !state.instances.get(kept.instanceId))
+    return conflict(
+      `${request.target} is an old copy, which no task uses. To return to it, run "mesolite volumes restore ${target.name} --from ${request.target}"`,
+    );
   const own = targetsOf(state, absoluteId(target.name));
   const selections = target.selections.filter(({ set }) => !set.isNamed || own.includes(set.owner));
   if (selections.length > 0) return ok({ ...target, selections });

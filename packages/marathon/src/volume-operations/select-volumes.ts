@@ -70,6 +70,8 @@ function adviceFor(state: MarathonState, id: string, canView: CanView): string {
   for (const [target, entries] of state.backups.byTarget)
     if ((target === id || (isRemoved && parentId(target) === groupId)) && entries.some((one) => isVisible(state, one, canView)))
       return `${target} has backups. To restore one, first deploy it again`;
+  const similar = [...state.volumes.named.keys()].filter((name) => name.endsWith(id) && canView(name));
+  if (similar.length > 0) return `Use its full name: ${similar.slice(0, 3).join(" or ")}`;
   return "List the volumes with `mesolite volumes`";
 }
 

@@ -1,6 +1,7 @@
+import { shellWord } from "@mesolite/base";
 import { isTrusted, textOf, userName } from "./local-processes.ts";
 import type { FoundAgent } from "./machine-survey.ts";
-import { printable, shellWord } from "./survey-lines.ts";
+import { printable } from "./survey-lines.ts";
 
 /** Their members can become root. */
 const adminGroups = /^(?:sudo|wheel|docker):.*:(.*)$/gm;

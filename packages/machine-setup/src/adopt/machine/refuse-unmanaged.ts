@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import { isLoopback } from "@mesolite/base";
+import { isLoopback, shellWord } from "@mesolite/base";
 import { StartError } from "@mesolite/runtime";
 import { adoptionMarkFile } from "@mesolite/service/adoption-mark";
 import { apacheProblem, readAgent } from "./find-agents.ts";
 import type { SurveyRequest } from "./machine-survey.ts";
-import { daemonText, printable, shellWord, tasksText } from "./survey-lines.ts";
+import { daemonText, printable, tasksText } from "./survey-lines.ts";
 import { observe, workDirsOf } from "./survey-machine.ts";
 import { upDirOf } from "./up-daemons.ts";
 

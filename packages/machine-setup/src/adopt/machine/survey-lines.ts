@@ -41,7 +41,3 @@ export function listText(items: readonly string[]): string {
 export function printable(line: string): string {
   return line.replaceAll(/\p{Cc}/gu, " ");
 }
-
-export function shellWord(word: string): string {
-  return /^[\w.,:=/@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}

@@ -234,9 +234,9 @@ export const cause = renderer<Cause, "kind">("kind", {
       : `${instances} 个运行中的实例尚未通过健康检查，${span(graceLeftMs)}后宽限期结束，届时开始计入失败${quoted("检查结果", failure)}`,
   dataOutsideVolumes: ({ path }) =>
     `数据正在 ${path} 中累积，但该目录不在卷中，因此没有备份，下次发布或迁移后的容器也不会包含它。如需保留，请先用“mesolite cp”复制出来，再在该处挂载卷；如可丢弃，请将该目录列入“tmpfs”`,
-  dataOfEndedTask: ({ path, taskId, host, keptMs, waitMs }) =>
+  dataOfEndedTask: ({ path, command, host, keptMs, waitMs }) =>
     waitMs === undefined
-      ? `先前容器在 ${path} 中的数据还会在 ${host} 上保留 ${span(keptMs)}。可运行“mesolite cp ${taskId}:${path} .”取回`
+      ? `先前容器在 ${path} 中的数据还会在 ${host} 上保留 ${span(keptMs)}。可运行“${command}”取回`
       : `正在等待 ${host}，其数据位于该机器的 ${path}。${span(waitMs)}后将在其他机器上启动，且不带这些数据。“mesolite drain ${host}”可结束等待`,
   heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
   beforeKill: ({ instances, host }) =>
@@ -444,8 +444,10 @@ export const warning = renderer<PlanWarning, "code">("code", {
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
     `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会调整为定义中的 ${mib(requestedMiB)}`,
-  dataLeftBehind: ({ path, taskId }) =>
-    `${path} 不在卷中，新容器启动时不会包含其中的数据。旧副本保留一周：回滚即可恢复，也可用“mesolite cp ${taskId}:${path} .”下载`,
+  retainedDataUnused: ({ containerPath, command }) =>
+    `新卷“${containerPath}”初始为空，但有一个已保留的卷使用同一路径。如需其中的数据，请随后运行“${command}”`,
+  dataLeftBehind: ({ path, command }) =>
+    `${path} 不在卷中，新容器启动时不会包含其中的数据。旧副本保留一周：回滚即可恢复，也可用“${command}”下载`,
   passwordWithoutHttps: ({ claim }) => `浏览器会以明文发送 ${claim} 的密码。请添加“tls”，除非前置的负载均衡器已提供 HTTPS`,
   portBypassesRule: ({ claim }) => `端口 ${claim} 可绕过路由的访问规则访问该服务。请移除它，或仅在 127.0.0.1 上发布`,
   ignoredLabel,
