@@ -96,8 +96,8 @@ export const aliases: Readonly<Record<string, string>> = {
 
 /** Returns the `mesolite` program with the given command loaded. @param name a key of `commands` */
 export async function programWith(name: string): Promise<Command> {
-  const [add, commander] = await Promise.all([commands[name]!(), import("commander")]);
-  const program = new commander.Command("mesolite");
+  const [add, { newProgram }] = await Promise.all([commands[name]!(), import("./terminal/new-program.ts")]);
+  const program = newProgram();
   if (serverCommands.has(name))
     program.hook("preAction", async () => (await import("./daemon/require-linux.ts")).requireLinux(`mesolite ${name}`));
   add(program);

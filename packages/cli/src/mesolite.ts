@@ -21,11 +21,12 @@ if (name === "--version" || name === "-V") {
   console.log(`mesolite ${version} (speaks Mesos ${mesosVersion})`);
 } else if (name === "help" || name === "--help" || name === "-h") {
   console.log((args.includes("--all") || args.includes("-a") ? fullHelp : shortHelp).trimEnd());
+} else if (name === "__complete") {
+  await (await import("./completion/print-completions.ts")).printCompletions(args);
+} else if (Object.hasOwn(commands, aliases[name] ?? name)) {
+  await run(aliases[name] ?? name);
 } else {
-  (await import("./terminal/print.ts")).surviveOutputErrors();
-  if (name === "__complete") await (await import("./completion/print-completions.ts")).printCompletions(args);
-  else if (Object.hasOwn(commands, aliases[name] ?? name)) await run(aliases[name] ?? name);
-  else await runService();
+  await runService();
 }
 
 /** As with Docker and kubectl, `--context` may precede the command. */
@@ -41,7 +42,7 @@ async function runService(): Promise<void> {
   const service = services.find((each) => each.name === name);
   if (service === undefined) {
     const { unknownCommand } = await import("./unknown-command.ts");
-    process.stderr.write(`${unknownCommand(name, [...Object.keys(commands), ...services.map((each) => each.name)])}\n`);
+    console.error(unknownCommand(name, [...Object.keys(commands), ...services.map((each) => each.name)]));
     process.exitCode = 1;
     return;
   }
