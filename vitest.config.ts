@@ -76,8 +76,11 @@ const smokeTests = ["packages/sim/test/few-seeds.test.ts", "tests/install/ordina
 
 const longUnitTests = readFileSync("tests/long-unit-tests.txt", "utf8").match(/^[^#\s].*/gm) ?? [];
 
-/** `vi.mock` would leak through the module cache that the unit tests share, so these run with the smoke tests. */
-const mockingTests = ["packages/host-network/src/network/{host-firewall,local-subnet}.test.ts"];
+/** The unit tests share a module cache, which `vi.mock` would change, and the CAs of their process. So these run with the smoke tests. */
+const mockingTests = [
+  "packages/host-network/src/network/{host-firewall,local-subnet}.test.ts",
+  "packages/containers/src/download/proxies.test.ts",
+];
 
 /** Most code under test runs only briefly, and no core is idle. These options save a fifth of a simulation's CPU time. */
 const execArgv = ["--max-semi-space-size=32", "--no-turbo-inlining", "--single-threaded-gc"];
