@@ -102,7 +102,7 @@ export function isOwnLabel(key: string): boolean {
   return names.some((name) => formats[name].label === key);
 }
 
-/** What a caller reads in place of a value that may come from a variable of a Compose project. */
+/** The placeholder for a value that may come from a variable of a Compose project. */
 export const hiddenValue = "(hidden)";
 
 export function isComposeService(app: Labelled | null | undefined): boolean {
