@@ -3,10 +3,18 @@ import { timestamp } from "./definition-parts.ts";
 import { releaseSchema } from "./releases.ts";
 import { array, boolean, type Infer, object, record, string, unknown } from "./schema.ts";
 
-const projectSchema = object(
+const projectRecordSchema = object(
   {
     id: string("The ID of the project's group."),
     services: array(string(), "The IDs of its services."),
+  },
+  "What Marathon stores about a project.",
+);
+export type ProjectRecord = Infer<typeof projectRecordSchema>;
+
+export const projectSchema = object(
+  {
+    ...projectRecordSchema.fields,
     stopped: array(string(), "The services that a stop has suspended."),
     release: releaseSchema.describe("The newest release.").optional(),
     expiresAt: timestamp("When the project is removed with its volumes, secrets and variables.").optional(),

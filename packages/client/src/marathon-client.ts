@@ -205,6 +205,7 @@ export class MarathonClient {
   readonly projects = {
     list: async (options?: CallOptions): Promise<readonly api.Project[]> =>
       (await this.#get<api.ProjectList>("/v2/projects", options)).projects,
+    get: (id: string, options?: CallOptions): Promise<api.Project> => this.#get(`/v2/projects${encodeId(id)}`, options),
     /** `stop` and `start` also accept the ID of one app. */
     change: (id: string, action: ProjectAction, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
       this.write("POST", `/v2/projects${encodeId(id)}/${action}`, { ...options, body: {} }),

@@ -30,6 +30,7 @@ export const storeKeys = {
   rootVersion: (version: string): string => `root-versions/${version}`,
   release: ({ groupId, number }: ReleaseId): string => `group-releases${groupId}/R${number}`,
   releaseContent: ({ groupId, number }: ReleaseId): string => `release-contents${groupId}/R${number}`,
+  project: (groupId: string): string => `projects${groupId}`,
   serviceOrigin: (appId: string): string => `service-origins${appId}`,
   stoppedApp: (appId: string): string => `stopped-apps${appId}`,
   expiry: (groupId: string): string => `expiries${groupId}`,

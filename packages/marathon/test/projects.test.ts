@@ -40,6 +40,19 @@ it("start returns to the replica counts and the volume, after two stops and a fa
   expect(get(c, "projects")).toMatchObject([{ stopped: [] }]);
 });
 
+it("the record of a project follows its services on every route, and survives a failover", () => {
+  const c = applied("shop");
+  const read = () => c.http("GET", "/v2/projects/shop");
+  post(post(c, "apps", sleepApp("/shop/cache", 1, { labels })), "apps", sleepApp("/shop/plain", 1));
+  c.http("DELETE", "/v2/apps/shop/web");
+  c.restart();
+  expect(read().json).toMatchObject({ id: "/shop", services: ["/shop/cache", "/shop/db"], release: { number: 1 } });
+  c.http("DELETE", "/v2/groups/shop?force=true");
+  c.restart();
+  expect(read().status).toBe(404);
+  expect(get(c, "projects")).toEqual([]);
+});
+
 it("a release records its commit", () => {
   const revision = { commit: "abc", branch: "main", hasChanges: true };
   expect(get(applied("shop", { revision }), "projects")).toMatchObject([{ release: { revision } }]);

@@ -1,7 +1,7 @@
 /** The routes for projects, and for the releases of groups. */
 import { applyResultSchema } from "../groups.ts";
 import { bulkBodyBytes, dryRun, force, type Operation } from "../operation.ts";
-import { projectListSchema, variableChangeSchema, variableListSchema } from "../projects.ts";
+import { projectListSchema, projectSchema, variableChangeSchema, variableListSchema } from "../projects.ts";
 import { releaseListSchema, releaseRequestSchema } from "../releases.ts";
 import { boolean, integer } from "../schema.ts";
 import { change, changed, changeErrors, deployed, json, returns } from "./shared-parts.ts";
@@ -15,6 +15,13 @@ export const releaseOperations = {
     path: "/v2/projects",
     summary: "List the Compose projects with their newest release and their expiry",
     responses: { 200: returns(projectListSchema) },
+  },
+  getProject: {
+    method: "GET",
+    path: "/v2/projects/{groupId}",
+    summary: "Get what is recorded about a Compose project",
+    responses: { 200: returns(projectSchema) },
+    errors: { 404: ["groupNotFound"] },
   },
   stopProject: {
     ...action,

@@ -1,46 +1,48 @@
-/** The routes that list, stop, start and restart projects. Apache Marathon has none of them. */
+/** The routes that read, stop, start and restart projects. Apache Marathon has none of them. */
 import type { Project, ProjectList } from "@mesolite/api";
 import { isComposeService, ok } from "@mesolite/base";
 import { type Edit, markRestart, type UpdateOptions, updateRoot } from "../deployments/update-root.ts";
-import { forbidden, viewOf } from "../permissions/permissions.ts";
+import { type CanView, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { byParent, ownAppsOf, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { isActive } from "../state/project-state.ts";
+import { isActive, type StoredProject } from "../state/project-state.ts";
 import type { Turn } from "../turn.ts";
 import { releasesOf } from "../versions/release-history.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { releaseJson } from "./releases.ts";
 import type { Change, Read } from "./request.ts";
-import { deploymentStarted, flag } from "./responses.ts";
+import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 
 export const listProjects: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const ids = [...state.root.apps.values()].flatMap((app) => (isComposeService(app) && canView(app.id) ? app.id : [])).sort();
-  const write = ([id, services]: readonly [string, readonly string[]]): string => {
-    const [release, expiry] = [releasesOf(state, id).at(-1), state.projects.expiries.get(id)];
-    return JSON.stringify({
-      id,
-      services,
-      stopped: services.filter((appId) => state.projects.stopped.get(appId)),
-      release: release && releaseJson(release, canView),
-      expiresAt: expiry && timestampOf(expiry.atMs),
-    } satisfies Project);
-  };
-  return {
-    status: 200,
-    body: objectPieces<ProjectList>(
-      "projects",
-      arrayPieces(
-        byParent(ids, (id) => id),
-        write,
-      ),
-    ),
-  };
+  const projects = [...byParent(ids, String)].map(([id, services]) => ({ ...state.projects.get(id), id, services }));
+  const write = (project: StoredProject): string => JSON.stringify(projectJson(state, project, canView));
+  return { status: 200, body: objectPieces<ProjectList>("projects", arrayPieces(projects, write)) };
 };
+
+export const getProject: Read = (state, [path = ""], request) => {
+  const [id, canView] = [absoluteId(path), viewOf(state, request)];
+  const project = state.projects.get(id);
+  if (project?.services.some(canView)) return json<Project>(projectJson(state, project, canView));
+  return refusalResponse(forbidden(state, request, "view_apps", id) ?? { kind: "groupNotFound", id });
+};
+
+function projectJson(state: MarathonState, project: StoredProject, canView: CanView): Project {
+  const services = project.services.filter(canView);
+  const [release, expiry] = [releasesOf(state, project.id).at(-1), state.projects.expiries.get(project.id)];
+  return {
+    ...project,
+    services,
+    stopped: services.filter((appId) => state.projects.stopped.get(appId)),
+    release: release && releaseJson(release, canView),
+    expiresAt: expiry && timestampOf(expiry.atMs),
+  };
+}
 
 interface Action extends Pick<UpdateOptions, "reorder"> {
   edit(draft: RootDraft, app: App, state: MarathonState): void;

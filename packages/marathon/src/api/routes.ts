@@ -14,7 +14,7 @@ import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { listKeptImages } from "./kept-images.ts";
-import { listProjects, restartProject, startProject, stopProject } from "./projects.ts";
+import { getProject, listProjects, restartProject, startProject, stopProject } from "./projects.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { listAppSummaries } from "./app-summaries.ts";
 import { applyDefinitions } from "./apply.ts";
@@ -192,6 +192,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   deleteGroup: { change: deleteGroup },
   apply: { change: applyDefinitions },
   listProjects: { read: listProjects },
+  getProject: { read: getProject },
   stopProject: { change: stopProject },
   startProject: { change: startProject },
   restartProject: { change: restartProject },

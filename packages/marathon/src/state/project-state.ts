@@ -1,7 +1,15 @@
+import type { ProjectRecord } from "@mesolite/api";
+import { isComposeService, isSameJson } from "@mesolite/base";
 import { scheduleSettings } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
-import type { RootChange } from "../runspec/root.ts";
+import { parentId } from "../runspec/path-id.ts";
+import { byParent, type RootChange } from "../runspec/root.ts";
 import { storeKeys } from "../store-keys.ts";
+
+export type StoredProject = ProjectRecord;
+
+/** The fields that requests set. The others follow from the apps. */
+export type ProjectSettings = Partial<StoredProject> & { readonly id?: never; readonly services?: never };
 
 /** The settings of a stopped app that `start` restores. */
 export type StoppedApp = Pick<App, "id" | "instances" | "onEveryAgent">;
@@ -52,18 +60,48 @@ class Records<One extends { readonly id: string }> {
   }
 }
 
+/** The Compose projects. Each has a record for as long as its group has services. */
 export class ProjectState {
+  readonly #records: Records<StoredProject>;
   readonly stopped: Records<StoppedApp>;
   /** An expiry outlives its group, so that it also deletes the volumes that a removal has retained. */
   readonly expiries: Records<Expiry>;
 
   constructor(read: <T>(prefix: string) => readonly T[]) {
+    this.#records = new Records(storeKeys.project, read);
     this.stopped = new Records(storeKeys.stoppedApp, read);
     this.expiries = new Records(storeKeys.expiry, read);
   }
 
+  get(id: string): StoredProject | undefined {
+    return this.#records.get(id);
+  }
+
+  /** Returns the project of which an app is a service. */
+  of(appId: string): StoredProject | undefined {
+    const project = this.get(parentId(appId));
+    return project?.services.includes(appId) ? project : undefined;
+  }
+
+  all(): readonly StoredProject[] {
+    return this.#records.all();
+  }
+
+  /** Does nothing if there is no such project. A field that is present but undefined is removed. */
+  update(store: Store, id: string, settings: ProjectSettings): void {
+    const project = this.get(id);
+    if (project && !isSameJson(project, { ...project, ...settings })) this.#records.put(store, { ...project, ...settings });
+  }
+
   /** An app that anything has started is no longer stopped, and a new group does not inherit the expiry of an old one. */
   follow(store: Store, { apps, groups }: RootChange): void {
+    const moved = Object.keys(apps).filter((id) => isComposeService(apps[id]?.after) !== (this.of(id) !== undefined));
+    for (const [id, appIds] of byParent(moved, String)) {
+      const project = this.get(id);
+      const services = [...new Set(project?.services).symmetricDifference(new Set(appIds))].sort();
+      if (services.length > 0) this.#records.put(store, { ...project, id, services });
+      else this.#records.delete(store, id);
+    }
     for (const { id } of this.stopped.all()) {
       const after = apps[id]?.after;
       if (after === null || (after && isActive(after))) this.stopped.delete(store, id);
