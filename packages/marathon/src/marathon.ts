@@ -93,7 +93,7 @@ export class Marathon implements Core<MarathonEvent, MarathonEffect> {
   }
 
   #start({ config, seed, recovered }: StartedEvent, nowMs: number): readonly MarathonEffect[] {
-    const records = this.#preloaded?.store === recovered ? this.#preloaded : runToCompletion(readStoredRecords(recovered));
+    const records = this.#preloaded?.recovered === recovered ? this.#preloaded : runToCompletion(readStoredRecords(recovered));
     this.#preloaded = undefined;
     this.#state = recoverState(config, seed, records, nowMs);
     return this.#step(nowMs, (turn) => onStarted(turn, records));
@@ -197,13 +197,14 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
  * Recovers after a start: resumes pending kills and deployments, and schedules reconciliation with the master. Recovery kills
  * only the instances that were already being stopped.
  */
-function onStarted(turn: Turn, { keys }: StoredRecords): void {
+function onStarted(turn: Turn, { migrated }: StoredRecords): void {
   const { state, nowMs } = turn;
   const { config } = state;
   if (state.frameworkId === undefined && [...state.instances.all()].some(hasLiveTask)) {
     turn.effects.push({ kind: "exit", code: 108, message: lostFrameworkId });
     return;
   }
+  for (const { key, value } of migrated) turn.persist(key, value);
   startIndexingClaims(turn);
   resumeWatchers(turn);
   resumeEndpoints(turn);
@@ -218,9 +219,6 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
     const isUnplaced = isScheduled(instance) && !instance.reservation;
     if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }
-  // Delete the legacy records of reservations that were to be destroyed. If any of those volumes still exist, Marathon later
-  // discovers and retains them.
-  for (const key of keys) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   logUndecryptableSecrets(turn);
   resumeDeployments(turn);
   for (const { id, autoscale } of state.root.apps.values()) if (autoscale) updateAutoscaler(turn, id);

@@ -1,4 +1,6 @@
+import { migrateStore, type Put } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
+import { migrations } from "./backup/migrations.ts";
 import { withDerivedHealth } from "./model/containers.ts";
 import type { Instance } from "./model/instance.ts";
 import type { Sliced } from "./slices.ts";
@@ -8,6 +10,9 @@ import { storeKeys } from "./store-keys.ts";
 
 /** The contents of the store, with the instances and their endpoints already parsed. They are by far the most numerous records. */
 export interface StoredRecords {
+  /** The contents before the migrations. */
+  readonly recovered: ReadonlyMap<string, Uint8Array>;
+  readonly migrated: readonly Put[];
   readonly store: ReadonlyMap<string, Uint8Array>;
   /** The keys of all records except the instances and endpoints. */
   readonly keys: readonly string[];
@@ -21,7 +26,8 @@ export interface StoredRecords {
 const workPerInstance = 0.2;
 
 /** Stored records are trusted and not validated. */
-export function* readStoredRecords(store: ReadonlyMap<string, Uint8Array>): Sliced<StoredRecords> {
+export function* readStoredRecords(recovered: ReadonlyMap<string, Uint8Array>): Sliced<StoredRecords> {
+  const { contents: store, puts: migrated } = migrateStore(migrations, recovered);
   const prefix = storeKeys.instance("");
   const endpointPrefix = storeKeys.endpoint("");
   const endpoints = new Map<string, EndpointRecord>();
@@ -45,5 +51,5 @@ export function* readStoredRecords(store: ReadonlyMap<string, Uint8Array>): Slic
       yield workPerInstance;
     }
   }
-  return { store, keys, instances, endpoints };
+  return { recovered, migrated, store, keys, instances, endpoints };
 }

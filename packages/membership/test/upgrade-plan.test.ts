@@ -1,12 +1,6 @@
+import { isOlderVersion } from "@mesolite/base";
 import { expect, test } from "vitest";
-import {
-  checkDowngrade,
-  isOlderVersion,
-  type MachineRecord,
-  planUpgrade,
-  type UpgradeGoal,
-  upgradeVersion,
-} from "../src/index.ts";
+import { checkDowngrade, type MachineRecord, planUpgrade, type UpgradeGoal, upgradeVersion } from "../src/index.ts";
 import { deb, factsOf, readyRow, releasedState, type Row } from "./upgrade-fixtures.ts";
 
 type Rows = Readonly<Record<string, (machine: MachineRecord) => Row>>;

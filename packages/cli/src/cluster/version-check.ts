@@ -3,13 +3,12 @@
  * has objections exactly from the oldest supported release on.
  */
 import type { Info, Objection, Plan } from "@mesolite/api";
+import { oldestVersion } from "@mesolite/base";
 import { CommandError } from "../report.ts";
 import { marathonAt } from "./request.ts";
 
-const oldestRelease = "0.5.0";
-
-const refusal = `This cluster is older than Mesolite ${oldestRelease}, which this CLI needs. Nothing was changed.
-Upgrade the cluster to ${oldestRelease} with the CLI of ${oldestRelease} first.`;
+const refusal = `This cluster is older than Mesolite ${oldestVersion}, which this CLI needs. Nothing was changed.
+Upgrade the cluster to ${oldestVersion} with the CLI of ${oldestVersion} first.`;
 
 /** Reads `/v2/info`. Apache Marathon passes the check. @throws ClientError, or CommandError if the cluster is too old */
 export async function checkedInfo(marathon: string): Promise<Info> {

@@ -2,9 +2,10 @@
  * A backup is a text file: a header line that identifies the format, one JSON object per store key in key order, and a trailer
  * line.
  */
-import { err, ok, type Result } from "@mesolite/base";
+import { err, formatOf, ok, type Result } from "@mesolite/base";
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { storeKeys } from "../store-keys.ts";
+import { migrations } from "./migrations.ts";
 
 const header = '{"backup":"mesolite marathon","form":1}';
 /** The trailer line, which distinguishes a complete backup from a truncated one. */
@@ -83,7 +84,8 @@ export class BackupReader {
 
   end(): Result<ReadonlyMap<string, Uint8Array>> {
     if (this.#partialLine !== "") this.#takeLine(this.#partialLine);
-    if (this.#problem !== undefined) return err(this.#problem);
+    const problem = this.#problem ?? migrations.problemWith(formatOf(this.#contents));
+    if (problem !== undefined) return err(problem);
     return this.#isComplete ? ok(this.#contents) : err("the file is truncated: its last line is missing");
   }
 

@@ -39,6 +39,7 @@ describe("a backup", () => {
 
   test.each([
     ["not a backup", ["{}"], /not a Mesolite Marathon backup/],
+    ["from a later release", backupLines(new Map([["format", encodeUtf8("999")]])), /has format 999, but this version/],
     ["empty", [], /truncated/],
     ["truncated", backupLines(contents).slice(0, 3), /truncated/],
     ["missing a line", backupLines(contents).filter((_, i) => i !== 2), /^line \d+ is invalid/],

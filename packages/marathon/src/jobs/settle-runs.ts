@@ -9,7 +9,6 @@ import {
   type ActiveRun,
   decisiveTask,
   type EndedTask,
-  failedRanksOf,
   isBrokenGang,
   isFailing,
   type JobRun,
@@ -106,7 +105,7 @@ function withTask(active: ActiveRun, ended: EndedTask): ActiveRun {
   const task = isOverdue ? { ...ended, message: "The time limit was reached" } : ended;
   const { rank = 0, condition, isPreempted, isAborted } = task;
   const tasks = recentTasks([...run.tasks, task], hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks);
-  const changes = { tasks, taskCount: run.taskCount + 1, failedRanks: failedRanksOf(run) };
+  const changes = { tasks, taskCount: run.taskCount + 1, failedRanks: run.failedRanks ?? [] };
   const others = changes.failedRanks.filter((other) => other !== rank);
   if (isAborted) return withChanges(active, changes);
   // Members of a gang often crash while a preempted member is still exiting. Those failures do not count.

@@ -65,8 +65,6 @@ export interface DeploymentPlan {
   readonly unmigrated?: Readonly<Record<string, App | null>> | undefined;
   /** The apps whose canaries are promoted. */
   readonly promoted?: Readonly<Record<string, true>> | undefined;
-  /** Whether the canaries of all apps are promoted. Only older releases store this. */
-  readonly isPromoted?: true;
   readonly copies?: readonly ReleaseCopy[] | undefined;
   /** After its last step, the deployment continues with a second plan, which isolates these apps. */
   readonly isolates?: readonly DeferredIsolation[] | undefined;

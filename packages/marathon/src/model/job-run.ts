@@ -26,7 +26,7 @@ export interface JobRun {
   readonly taskCount: number;
   /** The ranks that have succeeded. For a gang, only the current attempt counts. */
   readonly finishedRanks?: readonly number[];
-  /** See {@link failedRanksOf}. Absent until a task has terminated, and in records from older releases. */
+  /** The ranks whose last terminated task has failed. The only task of a job without ranks has rank 0. */
   readonly failedRanks?: readonly number[];
   /** The number of failures by rank, if the job limits its retries. Those of a gang count for rank 0. */
   readonly failures?: Readonly<Record<number, number>>;
@@ -52,11 +52,6 @@ export interface EndedTask {
   readonly isAborted?: true;
 }
 
-/** Returns the ranks whose last terminated task has failed. The only task of a job without ranks has rank 0. */
-export function failedRanksOf({ failedRanks, taskCount }: JobRun): readonly number[] {
-  return failedRanks ?? (taskCount > 0 ? [0] : []);
-}
-
 /** Returns the ranks that get no further task. */
 export function settledRanksOf({ finishedRanks = [], abandonedRanks = [] }: JobRun): readonly number[] {
   return finishedRanks.concat(abandonedRanks);
@@ -71,7 +66,7 @@ export function wantedTasksOf(run: JobRun): number {
 /** Returns the time after which a run no longer retries failed tasks. A run without a failed rank has no such deadline. */
 export function retryDeadlineMs(run: JobRun): number {
   const { policy, activeDeadlineSeconds = Infinity, maxRetries = Infinity } = run.job.run.restart;
-  if (failedRanksOf(run).length === 0) return Infinity;
+  if (!run.failedRanks?.length) return Infinity;
   if (Object.values(run.failures ?? {}).some((count) => count > maxRetries)) return -Infinity;
   return policy === "ON_FAILURE" ? run.createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
 }
@@ -83,7 +78,7 @@ export function retryDeadlineMs(run: JobRun): number {
 export function isFailing(run: JobRun, live: readonly Instance[], nowMs: number): boolean {
   if (nowMs < retryDeadlineMs(run)) return false;
   const ranks = new Set(live.map(({ number = 0 }) => number));
-  return failedRanksOf(run).some((rank) => !ranks.has(rank));
+  return (run.failedRanks ?? []).some((rank) => !ranks.has(rank));
 }
 
 /**

@@ -2,7 +2,6 @@ import type { MarathonConfig } from "../config.ts";
 import { type JobHistory, newHistory } from "../model/job-history.ts";
 import { type JobRun, RunIndex, wantedTasksOf } from "../model/job-run.ts";
 import type { App } from "../runspec/app/app.ts";
-import { jobOfRecord } from "../runspec/job/job-record.ts";
 import { runSpecId, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
 import { inRole } from "../runspec/team-role.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -85,7 +84,7 @@ export function historyOf({ histories }: JobState, jobId: string): JobHistory {
 export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonConfig): JobState {
   const state: JobState = {
     ...newJobState(),
-    jobs: new Map(all<StoredJob>("jobs/").map((job) => [job.id, jobOfRecord(job)])),
+    jobs: new Map(all<StoredJob>("jobs/").map((job) => [job.id, job])),
     histories: new Map(all<JobHistory>("job-history/").map((history) => [history.jobId, history])),
     marks: new Map(all<JobMarks>("job-marks/").map((marks) => [marks.jobId, marks])),
   };
@@ -93,10 +92,8 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
     state.bySecret.set(job);
     state.byVolume.set(job, config);
   }
-  for (const record of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
-    const run = { ...record, job: jobOfRecord(record.job) };
+  for (const run of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs))
     state.runs.set({ run, spec: specOfRun(run, config) });
-  }
   // Mark all jobs with schedules as due. The cron scheduler later determines, in batches, which of them really are.
   for (const [id, { schedules }] of state.jobs) if (schedules.length > 0) state.cron.due.add(id);
   return state;

@@ -1,4 +1,4 @@
-import type { Put } from "@mesolite/base";
+import { formatKey, type Put } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { storeKeys } from "../store-keys.ts";
 import type { Takeover } from "./take-over.ts";
@@ -26,6 +26,7 @@ export function storeOfTakeover(takeover: Takeover): readonly Put[] {
 
 /** The keys that can exist in the store even if Marathon has never run a workload. */
 const bookkeepingKeys: ReadonlySet<string> = new Set([
+  formatKey,
   storeKeys.frameworkId,
   storeKeys.root,
   storeKeys.healthRecordedAfter,

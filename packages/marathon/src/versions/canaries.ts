@@ -12,8 +12,8 @@ import { sized } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { healthOf, lastHealthy } from "./version-health.ts";
 
-export function isPromoted({ isPromoted: all, promoted, isReturn }: DeploymentPlan, appId: string): boolean {
-  return (all ?? isReturn ?? promoted?.[appId]) === true;
+export function isPromoted({ promoted, isReturn }: DeploymentPlan, appId: string): boolean {
+  return (isReturn ?? promoted?.[appId]) === true;
 }
 
 /** Returns how many instances are replaced before the deployment pauses, or undefined if all are replaced without a pause. */

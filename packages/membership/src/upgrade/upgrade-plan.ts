@@ -1,10 +1,10 @@
 /** Decides whether an upgrade may start, and which machines it changes in which order. */
 import type { ClusterStatus, InstallationReport, UpgradePackage, UpgradePlan, UpgradeRequest } from "@mesolite/api";
-import { ok, oneLine, type Result } from "@mesolite/base";
+import { isOlderVersion, ok, oneLine, type Result } from "@mesolite/base";
 import type { ClusterState } from "../cluster-state.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import { versionText } from "../warnings.ts";
-import { checkPackageVersion, checkVersions, isOlderVersion, runsVersion } from "./versions.ts";
+import { checkPackageVersion, checkVersions, runsVersion } from "./versions.ts";
 
 const maxListedProblems = 10;
 

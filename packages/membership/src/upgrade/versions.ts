@@ -1,13 +1,11 @@
 /** The only place that asks how old a version is. All other code assumes that its peers run `oldestVersion` or later. */
 import { type JoinRequest, type MachineReport, unconfirmedRebuild, type UpgradePlan } from "@mesolite/api";
-import { ok, oneLine, type Result } from "@mesolite/base";
+import { isOlderVersion, isTooOld, ok, oldestVersion, oneLine, type Result } from "@mesolite/base";
 import type { ClusterState } from "../cluster-state.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 import { hasRuleForAddress } from "../sso-users.ts";
 import { versionText } from "../warnings.ts";
 
-/** The oldest version that may run beside this one. */
-const oldestVersion = "0.5.0";
 /** The version of the protocol between member daemons. Increment it with each release. */
 export const protocolVersion = 3;
 /** The protocol of `oldestVersion`. */
@@ -20,13 +18,13 @@ export function checkVersions(
   machines: readonly { readonly name: string; readonly report?: Pick<MachineReport, "version"> | undefined }[],
 ): Result<undefined, Refusal> {
   const old = machines.flatMap(({ name, report }) =>
-    report && isOlderVersion(report.version, oldestVersion) ? `${name} runs ${report.version}` : [],
+    report && isTooOld(report.version) ? `${name} runs ${report.version}` : [],
   );
   return old.length === 0 ? ok(undefined) : refuse("versionTooOld", `${oneLine(old.join(", "), 500)}. ${upgradeStep}`);
 }
 
 export function checkPackageVersion(version: string): Result<undefined, Refusal> {
-  return isOlderVersion(version, oldestVersion)
+  return isTooOld(version)
     ? refuse(
         "versionTooOld",
         `The package has version ${version}, which cannot run beside this one. Use ${oldestVersion} or later`,
@@ -74,14 +72,4 @@ export function checkDowngrade(
 /** Whether a machine runs `version`. The commit counts only if `version` names one. */
 export function runsVersion(report: Pick<MachineReport, "version" | "gitSha">, version: string): boolean {
   return version === report.version || version === versionText(report);
-}
-
-/** Compares semantic versions. A prerelease is older than its release. */
-export function isOlderVersion(version: string, other: string): boolean {
-  return sortKey(version) < sortKey(other);
-}
-
-function sortKey(version: string): string {
-  const padded = version.replace(/\+.*/, "").replace(/\d+/g, (digits) => digits.padStart(16, "0"));
-  return padded.includes("-") ? padded : `${padded}~`;
 }

@@ -1,0 +1,62 @@
+/** The migrations of Marathon's store and its backups. See `Migrations` for the rules. A new field with a default needs none. */
+import { Migrations, type Put, type StoreMigration } from "@mesolite/base";
+import { encodeUtf8 } from "@mesolite/wire";
+import type { DeploymentPlan } from "../model/deployment.ts";
+import type { JobRun } from "../model/job-run.ts";
+import type { StoredJob } from "../runspec/job/run-spec.ts";
+import { storeKeys } from "../store-keys.ts";
+import { type Contents, keysWith, read } from "./stored-records.ts";
+
+export const migrations = new Migrations<StoreMigration>("Marathon's state", [
+  { format: 2, after: "0.1.0", apply: forgetReservationsToDestroy },
+  { format: 3, after: "0.1.0", apply: promoteEachApp },
+  { format: 4, after: "0.1.0", apply: recordFailedRanks },
+  { format: 5, after: "0.5.0", apply: unwrapJobCommands },
+]);
+
+/** These included reservations that no client had deleted. Marathon discovers and retains the volumes that still exist. */
+function forgetReservationsToDestroy(store: Contents): readonly Put[] {
+  return keysWith(store, storeKeys.legacyReleases).map((key) => ({ key, value: undefined }));
+}
+
+/** A promotion applied to the canaries of all apps of a deployment. */
+function promoteEachApp(store: Contents): readonly Put[] {
+  return rewrite(store, storeKeys.deployment(""), ({ isPromoted, ...plan }: DeploymentPlan & { readonly isPromoted?: true }) => {
+    return isPromoted && { ...plan, promoted: Object.fromEntries(Object.keys(plan.change.apps).map((id) => [id, true])) };
+  });
+}
+
+/** A run had one rank, and continued only if its task had failed. */
+function recordFailedRanks(store: Contents): readonly Put[] {
+  return rewrite(store, storeKeys.jobRun("/"), (run: JobRun) =>
+    run.failedRanks === undefined && run.taskCount > 0 ? { ...run, failedRanks: [0] } : undefined,
+  );
+}
+
+type WrappedJob = StoredJob & { readonly command?: Pick<StoredJob["run"], "cmd" | "args"> };
+
+/** A job with `run.app` was stored with a command that fails, and the real one in another field. */
+function unwrapJobCommands(store: Contents): readonly Put[] {
+  const unwrap = ({ command, ...job }: WrappedJob): StoredJob | undefined =>
+    command && { ...job, run: { ...job.run, cmd: command.cmd, args: command.args } };
+  return [
+    ...rewrite(store, storeKeys.job(""), unwrap),
+    ...rewrite(store, storeKeys.jobRun("/"), (run: JobRun) => {
+      const job = unwrap(run.job);
+      return job && { ...run, job };
+    }),
+  ];
+}
+
+/** @param change returns the new record, or undefined to keep it */
+function rewrite<Old>(store: Contents, prefix: string, change: (record: Old) => object | undefined): readonly Put[] {
+  return keysWith(store, prefix).flatMap((key) => {
+    const record = read<Old>(store, key);
+    const changed = record === undefined ? undefined : change(record);
+    return changed ? putOf(key, changed) : [];
+  });
+}
+
+function putOf(key: string, record: object): Put {
+  return { key, value: encodeUtf8(JSON.stringify(record)) };
+}
