@@ -215,8 +215,20 @@ describe("a renamed project", () => {
   test("differs from another project with the same file, unless Docker would share a volume", async () => {
     const { run } = await setUp();
     await run(named);
-    expect(await run({ ...named, volumes: { data: { name: "data" } } }, { projectName: "store" })).toMatch(refusal);
+    const reader = { ...db(["data:/d"], "reader"), volumes: { data: { name: "data" } } };
+    expect(await run(reader, { projectName: "store" })).toMatch(refusal);
     expect(await run(named, { file: "a/store/compose.yaml" })).toBe("applied");
+  });
+
+  test("differs from a deliberate copy, which gets its own volume although that has a name", async () => {
+    const { c, run } = await setUp();
+    const project = { ...named, volumes: { data: { name: "shop_data" } } };
+    await run(project);
+    expect(await run(project, { projectName: "staging" })).toBe("applied");
+    expect([...c.marathon.state.volumes.named.keys()]).toEqual(["/shop/shop_data", "/staging/shop_data"]);
+    for (const id of ["shop", "staging"]) c.http("DELETE", `/v2/groups/${id}`);
+    expect(await run(project, { projectName: "store" })).toMatch(refusal);
+    expect(await run(project, { projectName: "pr-7", expires: 3_600_000 })).toBe("applied");
   });
 });
 

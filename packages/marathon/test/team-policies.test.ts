@@ -274,6 +274,43 @@ describe("names", () => {
     },
   );
 
+  describe("within a team", () => {
+    const rules = [...teamRules, allow("previews", "/eng/pr-%")];
+    function withProduction(more: object, policy: object = {}) {
+      const { c, ann } = teams({ ...policies(policy), view_apps: rules, create_apps: rules, update_apps: rules });
+      expect(ann("POST", "/v2/apps", sleepApp("/eng/shop/web", 1, more)).status).toBe(201);
+      return (principal: string, wanted: object, id = "/eng/pr-7/web") => {
+        c.principal = principal;
+        return c.http("POST", "/v2/apps", sleepApp(id, 1, wanted));
+      };
+    }
+    const vip = { portDefinitions: [{ port: 0, labels: { VIP_0: "/db:5432" } }] };
+    const login = { expose: { ...shop, path: "/login" } };
+
+    it.each<[object, object]>([
+      [{ expose: shop }, login],
+      [{ expose: shop }, { labels: { HAPROXY_GROUP: "external", HAPROXY_0_VHOST: "shop.test", HAPROXY_0_PATH: "/login" } }],
+      [{ expose: { ...shop, path: "/app" } }, { expose: { host: "*.test" } }],
+      [{ expose: { host: "*.test" } }, { expose: shop }],
+      [vip, vip],
+    ])("beside %j, only a caller who may change that app gets %j", (production, wanted) => {
+      const create = withProduction(production);
+      expect(create("previews", wanted)).toMatchObject(refusal("belongs to a project that you may not change"));
+      expect(create("ann", wanted).status).toBe(201);
+    });
+
+    it("a host that other teams share with it does not open its own routes", () => {
+      const create = withProduction({ expose: shop }, { shared_hosts: ["shop.test"] });
+      expect(create("previews", login).status).toBe(403);
+    });
+
+    it("previews share a host of their own", () => {
+      const create = withProduction({ expose: shop });
+      for (const name of ["pr-7", "pr-8"])
+        expect(create("previews", { expose: { host: "pr.shop.test", path: `/${name}` } }, `/eng/${name}/web`).status).toBe(201);
+    });
+  });
+
   it("a host is free once the deployment that removes it has finished", () => {
     const { c, ann, otto } = teams(policies());
     otto("POST", "/v2/apps", site(shop));
