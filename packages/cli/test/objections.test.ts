@@ -228,7 +228,7 @@ describe("a renamed project", () => {
     expect([...c.marathon.state.volumes.named.keys()]).toEqual(["/shop/shop_data", "/staging/shop_data"]);
     for (const id of ["shop", "staging"]) c.http("DELETE", `/v2/groups/${id}`);
     expect(await run(project, { projectName: "store" })).toMatch(refusal);
-    expect(await run(project, { projectName: "pr-7", expires: 3_600_000 })).toBe("applied");
+    expect(await run(project, { projectName: "pr-7", expires: 3_600 })).toBe("applied");
   });
 });
 

@@ -1,5 +1,5 @@
 import { parseListen, type PlannedPort, type PortPlan, portPlanRequestSchema } from "@mesolite/api";
-import { forbidden, viewOf } from "../permissions/permissions.ts";
+import { accessOf, forbidden } from "../permissions/permissions.ts";
 import { violation } from "../runspec/failure.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
@@ -26,7 +26,7 @@ export const getPortPlan: Read = (state, _params, request) => {
       });
     wanted.push({ ...port, appId, listen });
   }
-  return { status: 200, body: pieces(planPorts(state, absoluteId(body.value.group), wanted, viewOf(state, request))) };
+  return { status: 200, body: pieces(planPorts(state, absoluteId(body.value.group), wanted, accessOf(state, request))) };
 };
 
 /** The server can pause between the pieces of a response, so each slice of the work ends with white space. */

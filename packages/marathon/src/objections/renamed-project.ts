@@ -14,7 +14,7 @@ export const renamedProjects: Rule = function* (change) {
   const { state, update, projects } = change;
   const found: Objection[] = [];
   for (const [id, origin] of projects) {
-    if (appsWithin(state.root, id).length > 0) continue;
+    if (origin.expiresInSeconds || appsWithin(state.root, id).length > 0) continue;
     const services = appsWithin(update.after, id).map(serviceDataOf);
     const mounts = services.flatMap((service) => service.mounts);
     const empty = mounts.filter(
@@ -26,6 +26,10 @@ export const renamedProjects: Rule = function* (change) {
     for (const [otherId, others] of yield* neighbours(change, id)) {
       yield others.length;
       const left = others.filter((other) => other.mounts.some(isLeft));
+      // Staging runs the same services beside production. Another project's services probably mean to share the volume.
+      const isCopied = (other: ServiceData): boolean =>
+        state.root.apps.has(other.id) && update.after.apps.has(`${id}/${lastSegmentOf(other.id)}`);
+      if (origin.namedBy === "command" && left.some(isCopied)) continue;
       const fixed = origin.fixedVolumes.find(
         (name) =>
           empty.some(({ source }) => source === `${id}/${name}`) &&

@@ -1,4 +1,4 @@
-/** Keeps a team from taking traffic for the host names, certificates, virtual IPs and DNS names that others use. */
+/** Keeps a team, or a caller who may change only a part of it, from taking the traffic of names that others use. */
 import type { ServiceRoute } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
 import { appPolicyOf, type FoundPolicy, grantText } from "@mesolite/http-api";
@@ -13,6 +13,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { concealed, type Requester } from "./conceal.ts";
 import { allowsRoute } from "./forbidden-claims.ts";
 import { labelledVipsOf, type NameOwners, nameOwnersOf, type NameUse, type RouteUse, vipKeyOf } from "./name-owners.ts";
+import { accessOf } from "./permissions.ts";
 
 /** What a changed definition wants, and did not have before. */
 interface NewNames {
@@ -31,7 +32,7 @@ export function* forbiddenNames(state: MarathonState, caller: Requester, change:
     const names = newNamesOf(state.root, before, after);
     yield 0.2 + claimsOf(after).size / 50;
     if (Object.values(names).flat().length === 0) continue;
-    owners ??= yield* nameOwnersOf(state, change);
+    owners ??= yield* nameOwnersOf(state, accessOf(state, caller), change);
     const reason = yield* takenName(owners, found, names);
     if (reason === undefined) continue;
     const message = `'${after.id}' is not allowed: ${reason}`;
@@ -68,85 +69,91 @@ function mayShareDnsName({ apps, groups }: Root, id: string): boolean {
   return tops.some((top) => top !== segmentsOf(id)[0] && (apps.has(`/${top}`) || groups.has(`/${top}`)));
 }
 
+/** Whether the claimant may take traffic from a use. */
+type IsOwn = (use: NameUse) => boolean;
+
 function* takenName({ hosts, vips, dnsNames }: NameOwners, found: FoundPolicy, names: NewNames): Sliced<string | undefined> {
   const { role: team = "", shared_hosts = [], virtual_ips = [] } = found.policy;
+  // A name that an administrator has shared opens the uses of other teams, but not those of the team's other projects.
+  const ownIf =
+    (isShared: boolean): IsOwn =>
+    (use) =>
+      use.team === team ? !use.isLocked : isShared;
+  const ownOn = (route: Pick<ServiceRoute, "host" | "path">): IsOwn =>
+    ownIf(shared_hosts.some((entry) => allowsRoute(entry, route)));
+  const ownerText = (use: NameUse): string =>
+    use.team === team ? "a project that you may not change" : use.team ? `the team ${use.team}` : "an app outside the team";
+  const remedy = (use: NameUse, entry: string): string =>
+    use.team === team ? "A user who may change both projects can deploy this" : grantText(found, "shared_hosts", entry);
   for (const { value, field } of names.claims) {
-    const ofAllHosts =
-      "port" in value &&
-      !shared_hosts.some((entry) => allowsRoute(entry, { host: "*", path: "/" })) &&
-      soleRival(hosts.get("*"), team);
+    const ofAllHosts = "port" in value && soleRival(hosts.get("*"), ownOn({ host: "*", path: "/" }));
     if (ofAllHosts)
-      return `${field} claims HTTPS for all hosts without a route, but the host * belongs to ${ownerText(ofAllHosts)}. ${grantText(found, "shared_hosts", "*")}`;
-    if (!("host" in value) || shared_hosts.some((entry) => allowsRoute(entry, value))) continue;
-    const rival = yield* rivalOfRoute(hosts, team, value);
+      return `${field} claims HTTPS for all hosts without a route, but the host * belongs to ${ownerText(ofAllHosts)}. ${remedy(ofAllHosts, "*")}`;
+    if (!("host" in value)) continue;
+    const rival = yield* rivalOfRoute(hosts, ownOn(value), value);
     if (!rival) continue;
     const entry = value.host + (value.path === "/" ? "" : value.path);
     const host =
       rival.route.host === value.host || !value.host.startsWith("*") ? `the host ${rival.route.host}` : "a host that it matches";
-    return `${field} claims ${claimKeyOf(value)}, but ${host} belongs to ${ownerText(rival)}. Choose another host name. ${grantText(found, "shared_hosts", entry)}`;
+    return `${field} claims ${claimKeyOf(value)}, but ${host} belongs to ${ownerText(rival)}. Choose another host name. ${remedy(rival, entry)}`;
   }
   for (const { value, field } of names.certificates) {
     if (!("host" in value)) continue;
-    const isShared = shared_hosts.some((entry) => allowsRoute(entry, { ...value, path: "/" }));
     const rival =
-      rivalOfCertificate(hosts.get(value.host) ?? [], team, value) ??
-      (isShared ? undefined : yield* rivalBelow(hosts, team, value, (uses) => !uses.some(({ route }) => route.tls)));
+      rivalOfCertificate(hosts.get(value.host) ?? [], ownIf(false), value) ??
+      (yield* rivalBelow(hosts, ownOn({ ...value, path: "/" }), value, (uses) => !uses.some(({ route }) => route.tls)));
     if (rival)
       return `${field} sets a certificate for ${value.host}, but that would change the certificate of a host that belongs to ${ownerText(rival)}. Remove "tls" from the route`;
     yield (hosts.get(value.host)?.length ?? 0) / 100;
   }
   for (const vip of names.vips) {
-    const rival = virtual_ips.includes(vip) ? undefined : soleRival(vips.get(vipKeyOf(vip)), team);
+    const rival = soleRival(vips.get(vipKeyOf(vip)), ownIf(virtual_ips.includes(vip)));
     if (rival)
       return `a VIP label claims ${vip}, but this virtual IP belongs to ${ownerText(rival)}. Choose another one, or use clusterPort`;
   }
   for (const name of names.dnsNames) {
-    const rival = soleRival(dnsNames.get(name), team);
+    const rival = soleRival(dnsNames.get(name), ownIf(false));
     if (rival) return `its DNS name ${name} belongs to ${ownerText(rival)}. Choose another ID`;
   }
   return undefined;
 }
 
-function ownerText({ team }: NameUse): string {
-  return team === undefined ? "an app outside the team" : `the team ${team}`;
+function isRival(use: NameUse | undefined, isOwn: IsOwn): boolean {
+  return use !== undefined && !isOwn(use) && !use.isReleased;
 }
 
-function isRival(use: NameUse | undefined, team: string): boolean {
-  return use !== undefined && use.team !== team && !use.isReleased;
-}
-
-/** Returns another owner of a name that the team does not use yet. */
-function soleRival<Use extends NameUse>(uses: readonly Use[] | undefined, team: string): Use | undefined {
-  return uses?.some((use) => use.team === team) ? undefined : uses?.find((use) => isRival(use, team));
+/** Returns another owner of a name that the claimant does not use yet. */
+function soleRival<Use extends NameUse>(uses: readonly Use[] | undefined, isOwn: IsOwn): Use | undefined {
+  return uses?.some(isOwn) ? undefined : uses?.find((use) => isRival(use, isOwn));
 }
 
 /** The host `*` is the default for all names, so it owns none but itself. */
-function* rivalOfRoute(hosts: NameOwners["hosts"], team: string, route: ServiceRoute): Sliced<RouteUse | undefined> {
+function* rivalOfRoute(hosts: NameOwners["hosts"], isOwn: IsOwn, route: ServiceRoute): Sliced<RouteUse | undefined> {
   const same = hosts.get(route.host) ?? [];
   const above = route.host.startsWith("*") || !route.host.includes(".") ? [] : (hosts.get(wildcardOf(route.host)) ?? []);
-  const owner = soleRival(same.length > 0 ? same : above, team);
+  const owner = soleRival(same.length > 0 ? same : above, isOwn);
   if (owner) return owner;
   // On a host that teams share, each keeps the paths that it serves.
   for (const group of route.groups) {
     const serving = servingUse(same.length > 0 ? same : above, route.path, group);
-    if (isRival(serving, team)) return serving;
+    if (isRival(serving, isOwn)) return serving;
     yield (same.length + above.length) / 100;
   }
   const takesDomain = route.host !== "*" && same.length === 0;
   // A proxy passes a request that no route of its host matches to the wildcards.
-  return yield* rivalBelow(hosts, team, route, (uses) => takesDomain || !servingUse(uses, route.path));
+  return yield* rivalBelow(hosts, isOwn, route, (uses) => takesDomain || !servingUse(uses, route.path));
 }
 
 /** Returns another owner of a host that a wildcard route matches and affects. */
 function* rivalBelow(
   hosts: NameOwners["hosts"],
-  team: string,
+  isOwn: IsOwn,
   { host: wildcard }: ServiceRoute,
   isAffected: (uses: readonly RouteUse[]) => boolean,
 ): Sliced<RouteUse | undefined> {
   if (!wildcard.startsWith("*")) return undefined;
   for (const [host, uses] of hosts) {
-    const rival = host !== wildcard && (wildcard === "*" || wildcardOf(host) === wildcard) ? soleRival(uses, team) : undefined;
+    const rival = host !== wildcard && (wildcard === "*" || wildcardOf(host) === wildcard) ? soleRival(uses, isOwn) : undefined;
     if (rival && isAffected(uses)) return rival;
     yield uses.length / 100;
   }
@@ -169,12 +176,12 @@ function servingUse(uses: readonly RouteUse[], path: string, group?: string): Ro
  * The certificate of a shared host belongs to the team that serves its root path, and to the teams that provide one. Any team may
  * ask for the certificate that the host already has.
  */
-function rivalOfCertificate(uses: readonly RouteUse[], team: string, { tls }: ServiceRoute): RouteUse | undefined {
+function rivalOfCertificate(uses: readonly RouteUse[], isOwn: IsOwn, { tls }: ServiceRoute): RouteUse | undefined {
   if (uses.some(({ route }) => isSameJson(route.tls, tls))) return undefined;
   const owners = uses.filter(({ route }) => route.path === "/" || route.tls?.secret !== undefined);
   const secured = uses.filter(({ route }) => route.tls);
   return soleRival(
     [owners, secured, uses].find(({ length }) => length > 0),
-    team,
+    isOwn,
   );
 }

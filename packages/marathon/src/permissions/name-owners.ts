@@ -6,6 +6,7 @@ import { portsOf } from "../runspec/app/app-ports.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import type { RootChange } from "../runspec/root.ts";
 import { claimsOf } from "../runspec/service/claims.ts";
+import type { AppAccess } from "../runspec/service/validate-claims.ts";
 import { virtualIpsOf } from "../runspec/service/vip-labels.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import type { Sliced } from "../slices.ts";
@@ -15,6 +16,8 @@ export interface NameUse {
   readonly appId: string;
   /** The role of the app's policy. Undefined for an app outside all teams. */
   readonly team: string | undefined;
+  /** Whether the caller may not change the app, and so must not take its traffic. */
+  readonly isLocked: boolean;
   /** Whether the change that is being checked ends this use. */
   readonly isReleased: boolean;
 }
@@ -30,7 +33,7 @@ export interface NameOwners {
   readonly dnsNames: Map<string, NameUse[]>;
 }
 
-export function* nameOwnersOf(state: MarathonState, { apps }: RootChange): Sliced<NameOwners> {
+export function* nameOwnersOf(state: MarathonState, { canUpdate }: AppAccess, { apps }: RootChange): Sliced<NameOwners> {
   const owners: NameOwners = { hosts: new Map(), vips: new Map(), dnsNames: new Map() };
   // A name stays with its team until the deployment that removes it has finished, because a rollback would restore it.
   const replaced = [...state.deployments.values()].flatMap(({ plan }) => [
@@ -38,11 +41,12 @@ export function* nameOwnersOf(state: MarathonState, { apps }: RootChange): Slice
     ...Object.values(plan.proven ?? {}).flatMap((app) => app ?? []),
   ]);
   for (const app of [...state.root.apps.values(), ...replaced]) {
-    const owner = { appId: app.id, team: teamRoleOf(state.config, app.id) };
+    const [routes, vips] = [routesOf(app), labelledVipsOf(app).map(vipKeyOf)];
+    const isLocked = routes.length + vips.length > 0 && !canUpdate(app.id);
+    const owner = { appId: app.id, team: teamRoleOf(state.config, app.id), isLocked };
     const next = apps[app.id]?.after;
     const kept = new Set(next ? [...routesOf(next).map(({ host }) => host), ...labelledVipsOf(next).map(vipKeyOf)] : []);
     const useOf = (name: string): NameUse => ({ ...owner, isReleased: next !== undefined && !kept.has(name) });
-    const [routes, vips] = [routesOf(app), labelledVipsOf(app).map(vipKeyOf)];
     for (const route of routes) add(owners.hosts, route.host, { ...useOf(route.host), route });
     for (const vip of vips) add(owners.vips, vip, useOf(vip));
     add(owners.dnsNames, hostnameOf(app.id), { ...owner, isReleased: next === null });

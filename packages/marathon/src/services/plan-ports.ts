@@ -16,13 +16,13 @@ import { appPolicyOf } from "@mesolite/http-api";
 import { allowedPortRanges, policyDenial } from "../permissions/forbidden-claims.ts";
 import { takenClaim } from "../permissions/forbidden-names.ts";
 import { type NameOwners, nameOwnersOf } from "../permissions/name-owners.ts";
-import type { CanView } from "../permissions/permissions.ts";
 import { isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { claimedGroups } from "../runspec/service/claims.ts";
 import { canBeDirect } from "../runspec/service/direct-ports.ts";
 import { rangeConflict, ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { rivalClaimants } from "../runspec/service/rival-claimants.ts";
+import type { AppAccess } from "../runspec/service/validate-claims.ts";
 import { type Claim, claimKeyOf, claimOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -42,9 +42,9 @@ export function* planPorts(
   state: MarathonState,
   group: string,
   wanted: readonly WantedPort[],
-  canView: CanView,
+  access: AppAccess,
 ): Sliced<PlannedPort[]> {
-  const planner = new Planner(state, group, wanted, canView);
+  const planner = new Planner(state, group, wanted, access);
   const planned: PlannedPort[] = [];
   for (const one of wanted) planned.push(yield* planner.plan(one));
   return planned;
@@ -54,7 +54,7 @@ class Planner {
   readonly #state: MarathonState;
   readonly #root: Root;
   readonly #group: string;
-  readonly #canView: CanView;
+  readonly #access: AppAccess;
   readonly #reserved: ReservedPorts;
   readonly #proxies: readonly Watcher[];
   readonly #httpPort: number;
@@ -65,12 +65,12 @@ class Planner {
   #owners: NameOwners | undefined;
   #candidatesLeft = maxTotalCandidates;
 
-  constructor(state: MarathonState, group: string, wanted: readonly WantedPort[], canView: CanView) {
+  constructor(state: MarathonState, group: string, wanted: readonly WantedPort[], access: AppAccess) {
     const { all, http } = watchersOf(state.services).proxiesOf([defaultProxyGroup]);
     this.#state = state;
     this.#root = state.root;
     this.#group = group;
-    this.#canView = canView;
+    this.#access = access;
     this.#reserved = new ReservedPorts(state.config, state.services.watchers);
     this.#proxies = all;
     this.#used = wanted.filter(isFixed).map(({ listen }) => listen);
@@ -188,12 +188,12 @@ class Planner {
       const fix = takesAllHosts
         ? 'share the port by host name, with "x-mesolite: { expose: { host: NAME, tls: acme } }"'
         : "choose another port";
-      return `${this.#canView(rival) ? rival : "another app"} already has the port. Release it there, or ${fix}`;
+      return `${this.#access.canView(rival) ? rival : "another app"} already has the port. Release it there, or ${fix}`;
     }
     const found = appPolicyOf(this.#state.config.acls, appId);
     const denial = found && policyDenial(found, value);
     if (denial || !takesAllHosts || found?.policy.role === undefined) return denial;
-    this.#owners ??= yield* nameOwnersOf(this.#state, { apps: {}, groups: {} });
+    this.#owners ??= yield* nameOwnersOf(this.#state, this.#access, { apps: {}, groups: {} });
     return yield* takenClaim(this.#owners, found, { value, field: "the port" });
   }
 }
