@@ -63,9 +63,25 @@ test.each<[string, Partial<ComposeInput>, string]>([
   ["name: a", { projectName: "b", environment: { COMPOSE_PROJECT_NAME: "c" } }, "/b"],
   ["", { parentGroup: "data/" }, "/data/shop"],
   ["x-mesolite: { id: /data/live }", { projectName: "test" }, "/data/test"],
+  ["x-mesolite: { id: /data/live }", { environment: { COMPOSE_PROJECT_NAME: "test" } }, "/data/test"],
+  ["x-mesolite: { id: /data/live }", { projectName: "/web/test" }, "/web/test"],
   ["x-mesolite: { id: /data/live }", { parentGroup: "/web" }, "/web/live"],
 ])("the group of %j with %j is %s", (line, options, id) => {
   expect(converted(`services: { web: { image: a } }\n${line}`, { options }).project?.group.id).toBe(id);
+});
+
+test.each(["", "name: a", "x-mesolite: { id: /data/live }"])("with %j, COMPOSE_PROJECT_NAME acts as the option does", (line) => {
+  const text = `services: { web: { image: a, command: $COMPOSE_PROJECT_NAME } }\n${line}`;
+  const [byOption, ...others] = [
+    { options: { projectName: "pr_7" } },
+    { environment: { COMPOSE_PROJECT_NAME: "pr_7" } },
+    { files: { ".env": "COMPOSE_PROJECT_NAME=pr_7" } },
+  ].map((surroundings) => {
+    const { group, origin } = converted(text, { ...surroundings, network: {} }).project ?? {};
+    return { group, origin };
+  });
+  expect(byOption?.group?.id).toMatch(/\/pr-7$/);
+  expect(others).toEqual([byOption, byOption]);
 });
 
 test("a deployed service stays as it is while its profile is inactive, and is removed with its definition", () => {
