@@ -55,7 +55,7 @@ export interface ComposeInput extends VariableSources, MountInput {
   readonly projectDirectory?: string | undefined;
   /** The directory where the search for the files began. Its `.env` overrides that of the project. */
   readonly searchDirectory?: string | undefined;
-  /** Overrides `COMPOSE_PROJECT_NAME`, `name`, and the last segment of `x-mesolite.id`. */
+  /** The default is `COMPOSE_PROJECT_NAME`. Overrides `name` and the last segment of `x-mesolite.id`, unless it is a whole ID. */
   readonly projectName?: string | undefined;
   /** The group that contains the project's group. It overrides the other segments of `x-mesolite.id`. */
   readonly parentGroup?: string | undefined;
@@ -75,6 +75,8 @@ export interface Project extends MountInput {
   /** The prefix of the container names in Compose. */
   readonly name: string;
   readonly namedBy: ProjectOrigin["namedBy"];
+  /** Whether the ID does not depend on the caller's team. */
+  readonly hasExplicitId: boolean;
   /** The absolute path of the project directory. */
   readonly directory: string;
   readonly workingDirectory: string;
@@ -106,19 +108,20 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
   const documents = files.flatMap(({ file, text }) => parseDocuments(file, text, problems.budget));
   const given = projectVariables({ ...input, readFile }, [searchDirectory, projectDirectory], problems);
   const directory = resolve(workingDirectory, projectDirectory);
-  const nameNode = documents.map((tree) => field(tree, "name")).findLast((node) => node !== undefined);
-  const name =
-    input.projectName ||
-    given("COMPOSE_PROJECT_NAME") ||
-    (nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) ||
-    basename(directory);
+  const selected = input.projectName || given("COMPOSE_PROJECT_NAME") || undefined;
+  const nameNode = documents.map((tree) => field(tree, "name")).findLast((node) => node && textOf(node) !== "");
+  const written =
+    selected?.replace(/^\/(.*\/)?/, "") ??
+    ((nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) || basename(directory));
+  // Compose rejects a selected name that is not in its normal form. The ID has more characters, and comes from `written`.
+  const name = (selected === undefined && written.toLowerCase().replace(/[^\w-]/g, "").replace(/^[_-]+/, "")) || written;
   const variables: Variables = (variable) =>
     variable === "COMPOSE_PROJECT_NAME" ? name : (given(variable) ?? input.stored?.get(variable));
   const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);
   if (problems.hasErrors && !needsOnlyNames) return undefined;
 
-  const explicitId = optionalField(field(root, "x-mesolite"), "id", textOf);
-  const segment = explicitId === undefined || input.projectName ? idSegmentOf(name) : posix.basename(explicitId);
+  const explicitId = selected?.startsWith("/") ? selected : optionalField(field(root, "x-mesolite"), "id", textOf);
+  const segment = explicitId === undefined || selected !== undefined ? idSegmentOf(written) : posix.basename(explicitId);
   if (/^\.*$/.test(segment))
     throw new InvalidValue(nameNode ?? start, 'the project needs a name with a Latin letter or a digit; set "name"');
   const id = posix.join("/", input.parentGroup ?? posix.dirname(explicitId ?? "/"), segment);
@@ -136,16 +139,16 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
   // The definition of a project with an explicit ID must not depend on the name of its directory.
   const stableName = nameNode || explicitId === undefined ? name : segment;
   const naming = field(field(root, "x-mesolite"), "id") ?? field(root, "name");
-  const isFromVariable = Boolean(given("COMPOSE_PROJECT_NAME"));
   // An option, a variable or a further file selects one of several copies of a project.
   const isSelected =
-    Boolean(input.projectName || input.environment["COMPOSE_PROJECT_NAME"] || (isFromVariable && input.envFiles?.length)) ||
+    selected !== undefined ||
     (naming !== undefined && (naming.file !== files[0].file || naming.variables?.some((one) => given(one)) === true));
-  const namedBy = isSelected ? "command" : naming || isFromVariable ? "file" : "directory";
+  const namedBy = isSelected ? "command" : naming ? "file" : "directory";
   return {
     id,
     name: stableName,
     namedBy,
+    hasExplicitId: explicitId !== undefined,
     directory,
     workingDirectory,
     root,
