@@ -66,8 +66,10 @@ export type ServiceInput = Infer<typeof serviceInputSchema>;
 export const revisionSchema = object(
   {
     commit: name("The hash of the commit."),
-    branch: name("The branch.").optional(),
-    hasChanges: boolean("Whether the project's directory differed from the commit."),
+    branch: name("The branch, also of a detached checkout. A pull request in CI is a branch such as `7/merge`.").optional(),
+    hasChanges: boolean("Whether the checkout differed from the commit, or a Compose file was not part of it."),
+    isPushed: boolean("Whether the branch of the remote `origin` had the commit.").optional(),
+    repository: name("The address of `origin`, without scheme and credentials.").optional(),
   },
   "The state of the Git checkout that was applied.",
 );

@@ -114,7 +114,13 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
     selected?.replace(/^\/(.*\/)?/, "") ??
     ((nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) || basename(directory));
   // Compose rejects a selected name that is not in its normal form. The ID has more characters, and comes from `written`.
-  const name = (selected === undefined && written.toLowerCase().replace(/[^\w-]/g, "").replace(/^[_-]+/, "")) || written;
+  const name =
+    (selected === undefined &&
+      written
+        .toLowerCase()
+        .replace(/[^\w-]/g, "")
+        .replace(/^[_-]+/, "")) ||
+    written;
   const variables: Variables = (variable) =>
     variable === "COMPOSE_PROJECT_NAME" ? name : (given(variable) ?? input.stored?.get(variable));
   const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);

@@ -1,3 +1,4 @@
+import { relative } from "node:path";
 import type { ReleaseSteps } from "@mesolite/api";
 import { releaseSecretsOf } from "@mesolite/compose/release-secrets";
 import type { Definition } from "./read-definitions.ts";
@@ -11,9 +12,10 @@ export function releaseRequestOf(file: string, parts: readonly Definition[]): De
   const projects = parts.flatMap(({ project }) => project ?? []);
   if (projects.length === 0) return undefined;
   const { secrets, generated } = releaseSecretsOf(projects);
-  const origins = projects.flatMap(({ group, origin }) =>
-    origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory) }] as const] : [],
-  );
+  const origins = projects.flatMap(({ group, origin, input }) => {
+    const files = input.files.map((one) => relative(origin?.directory ?? ".", one.file));
+    return origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory, files) }] as const] : [];
+  });
   const steps: ReleaseSteps = {
     copies: projects.flatMap(({ handovers }) => handovers.map(({ from, to }) => ({ from: from.id, to }))),
     isolateLater: projects.flatMap(({ input }) => input.network?.isolateLater ?? []),
