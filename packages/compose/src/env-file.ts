@@ -1,12 +1,11 @@
-/** Parses `.env` and the files of `env_file`. Error messages never quote a line, because it may contain a password. */
+/** Parses `.env` and the files of `env_file` as Compose does. Error messages never quote a line, because it may contain a password. */
 import { interpolate, type Variables } from "./interpolate.ts";
-import { InvalidValue, type Problems } from "./problems.ts";
-
-const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\", '"': '"', $: "$$" };
+import { InvalidValue, type Position, type Problems } from "./problems.ts";
 
 /**
+ * Unlike in Compose, the line endings of a file never become part of a value.
  * @param outer the variables that values can refer to. They take precedence over earlier lines of the file.
- * @param isRaw whether quotes, comments after a value and dollar signs are part of the value
+ * @param isRaw whether a value is all the text after the first `=` of its line
  * @param values the variables of earlier files, to which this file is added
  * @throws InvalidValue
  */
@@ -21,35 +20,79 @@ export function parseEnvFile(
   const variables: Variables = (name) => outer(name) ?? values.get(name);
   const lines = text.split(/\r\n?|\n/);
   problems.budget.spend({ file, line: 1 }, 0, lines.length);
-  for (let index = 0; index < lines.length; index++) {
+  for (const { position, name, value, isLiteral } of isRaw ? rawEntries(file, lines) : entries(file, lines, problems)) {
+    const result = value === undefined ? outer(name) : isLiteral ? value : interpolate(value, variables, position, problems);
+    if (result !== undefined) values.set(name, result);
+  }
+  return values;
+}
+
+interface Entry {
+  readonly position: Position;
+  readonly name: string;
+  /** A name without a value passes on the outer variable. */
+  readonly value: string | undefined;
+  readonly isLiteral: boolean;
+}
+
+function* rawEntries(file: string, lines: readonly string[]): Generator<Entry> {
+  for (const [index, line] of lines.entries()) {
+    const statement = statementOf(line);
+    if (statement === "") continue;
     const position = { file, line: index + 1, path: "" };
-    const line = lines[index]?.trimStart() ?? "";
-    if (line === "" || line.startsWith("#")) continue;
-    const [, name, rest] = /^(?:export\s+)?([\w.[\]-]+)\s*(?:[=:](.*)|#.*)?$/s.exec(line) ?? [];
+    const [, name, value] = /^([^= \t]+)(?:=(.*))?$/s.exec(statement) ?? [];
     if (name === undefined) throw new InvalidValue(position, "expected NAME=VALUE");
-    const quote = /^\s*(["'])/.exec(rest ?? "")?.[1];
-    let value: string | undefined;
-    if (rest === undefined) value = outer(name);
-    else if (isRaw) value = rest;
-    else if (quote === undefined) value = interpolate(rest.replace(/\s#.*/s, "").trim(), variables, position, problems);
-    else {
+    yield { position, name, value, isLiteral: true };
+  }
+}
+
+const assignment =
+  /^(?:export[ \t\f]\p{White_Space}*|(?!export[ \t\f]+[=:]))([\p{L}\p{N}_.[\]-]+)\p{White_Space}*(?:[=:][ \t\v\f\x85\xA0]*(.*))?$/su;
+
+function* entries(file: string, lines: readonly string[], problems: Problems): Generator<Entry> {
+  for (let index = 0; index < lines.length; index++) {
+    /** The variable whose closing quote is on this line. Another assignment can follow it. */
+    let previous: string | undefined;
+    for (let statement = statementOf(lines[index]!); statement !== "";) {
+      const position = { file, line: index + 1, path: "" };
+      const [, name, rest] = assignment.exec(statement) ?? [];
+      if (name === undefined)
+        throw new InvalidValue(
+          position,
+          previous ? `the value of ${previous} has text after its closing quote` : "expected NAME=VALUE",
+        );
+      if (previous && rest === undefined) problems.warn(position, `the value of ${previous} ends at its closing quote`);
+      const quote = rest?.[0];
+      if (rest === undefined || (quote !== '"' && quote !== "'")) {
+        const value = rest?.split(" #", 1)[0]?.replace(/(?<!\p{White_Space})\p{White_Space}+$/u, "");
+        yield { position, name, value, isLiteral: false };
+        break;
+      }
       // A quoted value can span lines.
       const parts: string[] = [];
-      let part = rest.trimStart().slice(1);
+      let part = rest.slice(1);
       let end: number;
       while ((end = closingQuote(part, quote)) < 0) {
         if (++index === lines.length) throw new InvalidValue(position, `the quote in the value of ${name} is not closed`);
         parts.push(part);
-        part = lines[index] ?? "";
+        part = lines[index]!;
       }
-      if (!/^\s*(#|$)/.test(part.slice(end + 1)))
-        throw new InvalidValue(position, `the value of ${name} has text after its closing quote`);
       const quoted = [...parts, part.slice(0, end)].join("\n");
-      value = quote === "'" ? quoted.replaceAll("\\'", "'") : interpolate(unescaped(quoted), variables, position, problems);
+      yield {
+        position,
+        name,
+        value: quote === "'" ? quoted.replaceAll("\\'", "'") : unescaped(quoted),
+        isLiteral: quote === "'",
+      };
+      [previous, statement] = [name, statementOf(part.slice(end + 1))];
+      problems.budget.spend(position, statement.length, 0);
     }
-    if (value !== undefined) values.set(name, value);
   }
-  return values;
+}
+
+/** Returns an empty string for a blank line or a comment. */
+function statementOf(line: string): string {
+  return line.replace(/^\p{White_Space}*(#.*)?/su, "");
 }
 
 function closingQuote(text: string, quote: string): number {
@@ -60,6 +103,12 @@ function closingQuote(text: string, quote: string): number {
   return -1;
 }
 
+const escapes: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v", $: "$$" };
+
+/** `\0` and three octal digits are a character. Before anything else, Compose drops the zero. */
 function unescaped(text: string): string {
-  return text.replace(/\\(.)/g, (whole, character: string) => escapes[character] ?? whole);
+  return text.replace(/\\(?:([abfnrtv$"\\])|0(\d{0,3}))/g, (_, character: string | undefined, digits: string) => {
+    if (character !== undefined) return escapes[character] ?? character;
+    return /^[0-3][0-7]{2}$/.test(digits) ? String.fromCodePoint(Number.parseInt(digits, 8)) : `\\${digits}`;
+  });
 }

@@ -20,7 +20,8 @@ describe("interpolation", () => {
     ["${A:-${NONE:?unused} $NONE}", "a"],
     ["${EMPTY?message}", ""],
     ['${NONE:-{"k": 1}}', '{"k": 1}'],
-    ["${A:-${}} ${NONE:-{x}", "a {x"],
+    ["${A:-${}}", "a"],
+    ["${NONE:-{x}", "{x"],
     ["${A:-{{.Name}}}", "a}"],
   ])("%s becomes %s", (text, expected) => {
     const problems = new Problems();

@@ -9,56 +9,60 @@ const maxLength = 1_000_000;
 const maxNesting = 50;
 
 /** @throws InvalidValue for invalid syntax, and for a required variable that has no value */
-export function interpolate(text: string, variables: Variables, position: Position, problems: Problems): string {
-  const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-?+]))?)/iy;
-  const literal = /[^${}]+|./sy;
+export function interpolate(template: string, variables: Variables, position: Position, problems: Problems): string {
   const invalid = (message: string): InvalidValue => new InvalidValue(position, message);
-  let offset = 0;
 
-  /** Reads to the end of the text, or of the enclosing `${…}`. An operand that is not used is only checked for its syntax. */
-  function expand(depth: number, isUsed: boolean): string {
+  function expand(text: string, depth: number): string {
     if (depth > maxNesting) throw invalid(`variables are nested more than ${maxNesting} levels deep`);
-    let result = "";
-    let openBraces = 0;
-    while (offset < text.length) {
-      reference.lastIndex = literal.lastIndex = offset;
-      const match = reference.exec(text);
-      const piece = match?.[0] ?? literal.exec(text)?.[0] ?? "";
-      offset += piece.length;
-      if (piece === "{") openBraces++;
-      if (piece === "}" && depth > 0 && openBraces-- === 0) return result;
-      const replacement = match ? substitute(match, depth, isUsed) : piece;
-      problems.budget.spend(position, match ? replacement.length : 0);
-      result += replacement;
+    const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-?+]))?)/giu;
+    let [result, offset] = ["", 0];
+    for (let match; (match = reference.exec(text));) {
+      const [whole, bare, braced, operator = "}"] = match;
+      const name = bare ?? braced;
+      if (name === undefined && whole !== "$$")
+        throw invalid("invalid variable; write ${NAME}, ${NAME:-default}, or $$ for a literal dollar sign");
+      const start = reference.lastIndex;
+      const end = operator === "}" ? start - 1 : closingBrace(text, start);
+      if (end < 0) throw invalid('"${" is not closed on its line; write $$ for a literal dollar sign');
+      const replacement = name === undefined ? "$" : substitute(name, operator, () => expand(text.slice(start, end), depth + 1));
+      problems.budget.spend(position, replacement.length);
+      result += text.slice(offset, match.index) + replacement;
+      offset = reference.lastIndex = end + 1;
       if (result.length > maxLength) throw invalid(`the value expands to more than ${maxLength} characters`);
     }
-    if (depth > 0) throw invalid('"${" is not closed; write $$ for a literal dollar sign');
-    return result;
+    return result + text.slice(offset);
   }
 
-  function substitute([whole, bare, braced, operator = "}"]: RegExpExecArray, depth: number, isUsed: boolean): string {
-    if (whole === "$$") return "$";
-    const name = bare ?? braced;
-    if (name === undefined) throw invalid("invalid variable; write ${NAME}, ${NAME:-default}, or $$ for a literal dollar sign");
-    const value = isUsed ? variables(name) : undefined;
+  function substitute(name: string, operator: string, operand: () => string): string {
+    const value = variables(name);
     if (operator === "}") {
-      if (value === undefined && isUsed)
-        problems.warn(position, `the variable ${name} is not set, so it is replaced with an empty string`);
+      if (value === undefined) problems.warn(position, `the variable ${name} is not set, so it is replaced with an empty string`);
       return value ?? "";
     }
     const isSet = value !== undefined && (value !== "" || !operator.startsWith(":"));
-    if (operator.endsWith("+")) {
-      const replacement = expand(depth + 1, isUsed && isSet);
-      return isSet ? replacement : "";
-    }
-    const operand = expand(depth + 1, isUsed && !isSet);
+    if (operator.endsWith("+")) return isSet ? operand() : "";
     if (isSet) return value;
-    if (operator.endsWith("?") && isUsed)
-      throw invalid(`the variable ${name} is required${operand === "" ? "" : `: ${operand}`}`);
-    return operand;
+    const text = operand();
+    if (operator.endsWith("?")) throw invalid(`the variable ${name} is required${text === "" ? "" : `: ${text}`}`);
+    return text;
   }
 
-  return text.includes("$") ? expand(0, true) : text;
+  return template.includes("$") ? expand(template, 0) : template;
+}
+
+/**
+ * Returns the index of the brace that ends an operand, or -1. Compose does not count the character after an opening brace, and takes
+ * the last brace of the line if none matches.
+ */
+function closingBrace(text: string, start: number): number {
+  let [depth, last, skipped] = [1, -1, -1];
+  for (let i = start; i < text.length && text[i] !== "\n"; i++) {
+    if (text[i] === "}") last = i;
+    if (i === skipped) continue;
+    if (text[i] === "}" && --depth === 0) break;
+    if (text[i] === "{") [depth, skipped] = [depth + 1, i + 1];
+  }
+  return last;
 }
 
 /** Interpolates all values of a tree, but not its keys. Extensions other than `x-mesolite` are used only through aliases. */

@@ -1,6 +1,7 @@
+import { resolve } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
-import { appSegmentOf, type ComposeInput, loadProject } from "./load-project.ts";
-import { field } from "./node-values.ts";
+import { appSegmentOf, type ComposeInput, loadProject, pathOf } from "./load-project.ts";
+import { field, itemsOf } from "./node-values.ts";
 import { problemLine, Problems } from "./problems.ts";
 
 export interface ProjectOutline {
@@ -10,6 +11,8 @@ export interface ProjectOutline {
   readonly hasErrors: boolean;
   /** The apps of all profiles, by the name of the service and by the last segment of the ID. */
   readonly appIds: ReadonlyMap<string, string>;
+  /** Whether a file has `format: raw`. One that no `env_file` names stands in for the project's `.env`. */
+  readonly isRawEnvFile: (path: string) => boolean;
 }
 
 /** Reads only the names of a project. They are also known in a checkout that lacks the services' variables and secrets. */
@@ -19,9 +22,24 @@ export function outlineProject(input: ComposeInput): Result<ProjectOutline> {
   const errors = problems.sorted().filter(({ severity }) => severity === "error");
   if (!project || errors.some(({ path }) => /^(name|include|x-mesolite\.id)\b/.test(path)))
     return err(errors.slice(0, 1).map(problemLine).join());
-  const { id, root, services } = project;
+  const { id, root, services, directory, workingDirectory } = project;
   const appIds = new Map<string, string>();
   for (const name of services.keys())
     for (const key of [name, appSegmentOf(name)]) appIds.set(key, `${id}/${appSegmentOf(name)}`);
-  return ok({ id, appIds, hasErrors: errors.length > 0, hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined });
+  const isRaw = new Map<string, boolean>();
+  problems.conclude(() => {
+    for (const item of [...services.values()].flatMap((service) => itemsOf(field(service, "env_file")))) {
+      const options = item.kind === "map" ? item : undefined;
+      isRaw.set(resolve(workingDirectory, pathOf(field(options, "path") ?? item)), field(options, "format") !== undefined);
+    }
+  });
+  const isRawEnvFile = (path: string): boolean =>
+    isRaw.get(resolve(workingDirectory, path)) ?? isRaw.get(resolve(directory, ".env")) ?? false;
+  return ok({
+    id,
+    appIds,
+    isRawEnvFile,
+    hasErrors: errors.length > 0,
+    hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
+  });
 }

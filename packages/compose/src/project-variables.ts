@@ -48,10 +48,16 @@ export function variablesOfFile(
   file: string,
   text: string,
   environment: VariableSources["environment"],
+  isRaw: boolean,
 ): Result<ReadonlyMap<string, string>> {
   const [problems, values] = [new Problems(), new Map<string, string>()];
   const outer: Variables = (name) => values.get(name) ?? (Object.hasOwn(environment, name) ? environment[name] : undefined);
-  problems.conclude(() => parseEnvFile(file, text, outer, problems, false, values));
+  problems.conclude(() => parseEnvFile(file, text, outer, problems, isRaw, values));
+  for (const [index, line] of isRaw ? [] : text.split("\n").entries()) {
+    const name = /^([\w.-]+):[\w.:-]+=/.exec(line)?.[1];
+    if (name !== undefined && values.has(name))
+      return err(`${file}, line ${index + 1}: the name would end at its colon. If the file has "format: raw", add --raw`);
+  }
   // A warning means that a value has lost a part, such as the `$word` of a password.
   return problems.sorted().length > 0 ? err(problems.sorted().slice(0, 20).map(problemLine).join("\n")) : ok(values);
 }

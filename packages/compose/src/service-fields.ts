@@ -72,7 +72,10 @@ export function environmentOf(service: Node, project: Project, onFile?: (file: E
     if (isOwn && project.stored?.size === 0 && !options && !readFile(path))
       throw new InvalidValue(item, `${path} does not exist, and ${project.id} has no variables from "mesolite env import"`);
     const text = stored ? "" : readText(readFile, path, item, optionalField(options, "required", booleanOf));
-    const isRaw = optionalField(options, "format", textOf) === "raw";
+    const format = field(options, "format");
+    const isRaw = format !== undefined;
+    if (format && textOf(format) !== "raw")
+      throw new InvalidValue(format, 'must be raw; for the usual syntax, leave "format" out');
     const [earlier, read] = [new Map(onFile && env), new Set<string>()];
     const variables = noting(variablesAt(item, project), read);
     parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);

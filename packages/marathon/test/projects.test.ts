@@ -184,7 +184,7 @@ describe("variables", () => {
     expect(c.http("GET", "/v2/variables/a/pr-1").text).not.toContain("short");
   });
 
-  it.each([{ set: { A: "1", "1B": "2" } }, { set: { A: "1", B: 2 } }, { set: { A: "1" }, unset: ["B"] }])(
+  it.each([{ set: { A: "1", "B/C": "2" } }, { set: { A: "1", B: 2 } }, { set: { A: "1" }, unset: ["B"] }])(
     "%j stores nothing",
     (body) => {
       const c = cluster();

@@ -93,7 +93,7 @@ async function exactKindOf(name: string, marathon: string, accepted: Accepted): 
   return accepted !== "app" && (await ifAvailable(groups.get(id)))?.id === id ? "group" : undefined;
 }
 
-function currentOutline(projectName?: string): Result<ProjectOutline | undefined> {
+export function currentOutline(projectName?: string): Result<ProjectOutline | undefined> {
   try {
     const sources = { ...variableSourcesOf({}), workingDirectory: process.cwd() };
     const found = findProject(".", { ...sources, searchesParents: true });

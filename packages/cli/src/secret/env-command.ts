@@ -6,14 +6,14 @@ import { textOf } from "../apply/definition-files.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { bestEffort, marathonAt, required } from "../cluster/request.ts";
-import { resolveProject } from "../compose/resolve-service.ts";
+import { currentOutline, resolveProject } from "../compose/resolve-service.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { addEarlierValueCommands } from "./earlier-values.ts";
 import { readValue } from "./read-value.ts";
 
-type Options = Addresses & ListingOptions & { readonly projectName?: string };
+type Options = Addresses & ListingOptions & { readonly projectName?: string; readonly raw?: boolean };
 
 export function addEnvCommand(program: Command): void {
   const env = program
@@ -39,7 +39,10 @@ export function addEnvCommand(program: Command): void {
   add("set <variables...>", "set NAME from a prompt or standard input, or set NAME=VALUE", set);
   add("get <name>", "print a value", get);
   add("unset <names...>", "delete variables", (id, unset, options) => store(id, { unset }, options)).alias("remove");
-  add("import [file]", "set all variables of an env file; the default is .env, and - reads standard input", importFile);
+  add("import [file]", "set all variables of an env file; the default is .env, and - reads standard input", importFile).option(
+    "--raw",
+    'keep quotes, "#" and "$" in values; the default if the project reads the file with "format: raw"',
+  );
   addEarlierValueCommands(add);
 }
 
@@ -83,7 +86,9 @@ async function set(id: string, words: readonly string[], options: Options): Prom
 }
 
 function importFile(id: string, [file = ".env"]: readonly string[], options: Options): Promise<void> {
-  const read = variablesOfFile(file, textOf(file), process.env);
+  const outline = currentOutline();
+  const isRaw = options.raw ?? (outline.ok && outline.value?.isRawEnvFile(file) === true);
+  const read = variablesOfFile(file, textOf(file), process.env, isRaw);
   if (!read.ok) throw new CommandError(`${read.error}\nNothing was stored`);
   const local = [...read.value.keys()].filter((name) => /^COMPOSE_(?!PROFILES$)/.test(name));
   if (local.length > 0) writeErr(`Not stored, because apply needs them to find the project: ${local.join(", ")}\n`);

@@ -58,8 +58,10 @@ export const sealVariables: SealBody = ([path = ""], body, seal, state) => {
   if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
   const sealed: SealedChange["set"][number][] = [];
   for (const [variable, value] of Object.entries(set)) {
-    if (!/^[A-Za-z_][\w.-]{0,199}$/.test(variable))
-      return rejected("A name has up to 200 letters, digits and underscores, and does not start with a digit");
+    if (!/^[\p{L}\p{N}_][\p{L}\p{N}_.:[\]-]{0,199}$/u.test(variable))
+      return rejected(
+        "A name has up to 200 letters, digits and the characters _ . : - [ ], and starts with a letter, a digit or _",
+      );
     if (/^COMPOSE_(?!PROFILES$)/.test(variable))
       return rejected(`${variable} selects the project or its files, so it cannot be stored in one`);
     const [name, bytes] = [storedNameOf(owner, variable), encodeUtf8(value)];
