@@ -104,7 +104,7 @@ async function bundleTypes() {
     platform: "node",
     checks: { pluginTimings: false },
     resolve: { conditionNames: ["types"] },
-    plugins: [dts({ dtsInput: true, resolver: "oxc", tsconfig: false }), thirdPartyLicenses()],
+    plugins: [dts({ dtsOnly: true, generator: "oxc", resolver: "oxc", tsconfig: false }), thirdPartyLicenses()],
   });
   await types.write({ dir: dist, format: "esm", chunkFileNames: "types.d.ts" });
   await types.close();

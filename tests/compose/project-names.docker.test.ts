@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { readFile } from "../../packages/cli/src/compose/variable-sources.ts";
 import { convertCompose } from "../../packages/compose/src/index.ts";
@@ -27,7 +27,7 @@ const sources = fc.record({
   override: sometimes(inFile),
 });
 
-test("a project has the name that Compose gives it", () => {
+test("a project has the name that Compose gives it", async () => {
   const program = join(condaPrograms("docker-compose", "5.5.1"), "docker-compose");
   const scratch = scratchDir("names");
   onTestFinished(() => scratch.remove());
@@ -59,5 +59,5 @@ test("a project has the name that Compose gives it", () => {
     // An ID allows other characters than a name.
     expect(project?.group.id.replace(/[^a-z\d]/g, "")).toBe(name.replace(/[^a-z\d]/g, ""));
   });
-  fc.assert(property, { numRuns: 60, endOnFailure: true });
+  await fc.assert(property, { numRuns: 60, endOnFailure: true });
 });

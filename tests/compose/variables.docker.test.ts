@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { converted } from "../../packages/compose/test/compose.ts";
 import { condaPrograms } from "../support/conda.ts";
@@ -99,14 +99,14 @@ function expectSameValues(inputs: readonly Input[]): readonly Input[] {
   return read.flatMap(({ input, env }) => (env === undefined ? input : []));
 }
 
-test("interpolation", () => {
-  const rejected = expectSameValues(fc.sample(template, 600).map((V) => ({ service: { environment: { V } } })));
+test("interpolation", async () => {
+  const rejected = expectSameValues((await fc.sample(template, 600)).map((V) => ({ service: { environment: { V } } })));
   const errors = readByCompose(rejected) as string;
   expect(rejected.filter((_, i) => !errors.includes(`services.s${i}.`))).toEqual([]);
 });
 
-test.each([undefined, "raw"])("env files with the format %s", (format) => {
-  const inputs = fc.sample(fc.array(envFile, { minLength: 1, maxLength: 2 }), 600).map((texts, i) => {
+test.each([undefined, "raw"])("env files with the format %s", async (format) => {
+  const inputs = (await fc.sample(fc.array(envFile, { minLength: 1, maxLength: 2 }), 600)).map((texts, i) => {
     const files = Object.fromEntries(texts.map((text, n) => [`${i}-${n}.env`, text]));
     return { service: { env_file: Object.keys(files).map((path) => ({ path, format })) }, files };
   });

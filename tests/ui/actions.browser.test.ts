@@ -1,6 +1,6 @@
 /** Tests in a real browser that the web UI sends what the user has asked for, once, and nothing else. */
 import { MarathonClient, MasterClient } from "@mesolite/client";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { onMachineWith } from "../support/needs.ts";
 import { checkAppearance } from "./appearance.ts";
@@ -143,7 +143,7 @@ describe("a form changes only what the user has changed, and keeps a change from
       const { version: _version, versionInfo: _info, deployments: _deployments, ...definition } = found["app"] ?? found;
       return definition;
     };
-    for (const [i, definition] of fc.sample<object>(generated, { seed, numRuns: 2 }).entries()) {
+    for (const [i, definition] of (await fc.sample<object>(generated, { seed, numRuns: 2 })).entries()) {
       const id = `${kind}${i}`;
       await write(id, { ...definition, id });
       await open(`${pageOf(id)}?tab=configuration`);

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type BrowserContextOptions, chromium, type Locator, type Page } from "playwright-core";
 import { chromiumProgram } from "../support/chromium.ts";
 import type { TestMachine } from "../support/machines/cluster-machines.ts";
@@ -66,7 +66,10 @@ export async function expectNoWriteIfUnchanged(page: Page, label: string): Promi
   const [dialog, writes] = [page.getByRole("dialog"), writesOf(page)];
   const field = dialog.getByLabel(label, { exact: true });
   const value = await field.inputValue();
-  const detours = fc.sample(fc.stringMatching(/^\d{0,3}$/), { seed: Number(process.env["MESOLITE_SEED"] ?? 1), numRuns: 3 });
+  const detours = await fc.sample(fc.stringMatching(/^\d{0,3}$/), {
+    seed: Number(process.env["MESOLITE_SEED"] ?? 1),
+    numRuns: 3,
+  });
   for (const typed of [...detours, value]) await field.fill(typed);
   await dialog.locator("[type=submit]").click();
   await dialog.waitFor({ state: "hidden" });

@@ -115,8 +115,8 @@ const acknowledgedThenCrash: Action[] = [
 ];
 
 describe("under any sequence of events, an agent", () => {
-  it("tracks every running container, reports every task in order up to its terminal status, and leaks no records", () => {
-    fc.assert(
+  it("tracks every running container, reports every task in order up to its terminal status, and leaks no records", async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 40 }), (actions) => {
         const ledger = new Ledger();
         const { world } = ledger;

@@ -8,7 +8,7 @@ import {
   withScalarMillis,
   type Resources,
 } from "@mesolite/resources";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Allocator } from "../src/allocator.ts";
 import { agent, arrangeBy, CAPABLE, framework, orderKey, res } from "./fixtures.ts";
@@ -258,8 +258,8 @@ function half(resources: Resources): Resources {
 }
 
 describe("the allocator and the naive oracle", () => {
-  it("make the same offers on random clusters", () => {
-    fc.assert(
+  it("make the same offers on random clusters", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 5, maxLength: 60, size: "max" }), (steps) => {
         const pair = new Pair();
         for (const one of steps) pair.take(one);
@@ -270,7 +270,7 @@ describe("the allocator and the naive oracle", () => {
     );
   });
 
-  it("make the same offers when many frameworks decline the same agents", () => {
+  it("make the same offers when many frameworks decline the same agents", async () => {
     const crowd: Step[] = Array.from({ length: 12 }, (_, i) => ({
       kind: "addFramework",
       roles: [i % 4 === 3 ? 2 : 0],
@@ -286,7 +286,7 @@ describe("the allocator and the naive oracle", () => {
       ),
       { minLength: 10, maxLength: 40, size: "max" },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(refusals, (steps) => {
         const pair = new Pair();
         for (const one of crowd) pair.take(one);

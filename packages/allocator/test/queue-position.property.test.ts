@@ -1,6 +1,6 @@
 import { Random } from "@mesolite/base";
 import { allocate, limitsFromNumbers, quantitiesFromNumbers } from "@mesolite/resources";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Allocator } from "../src/allocator.ts";
 import type { Allocation } from "../src/round.ts";
@@ -64,9 +64,9 @@ function build(shape: Shape): Allocator {
   return allocator;
 }
 
-it("exactly the framework reported as first gets the agent in the next round", () => {
+it("exactly the framework reported as first gets the agent in the next round", async () => {
   let behind = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, (shape) => {
       const allocator = build(shape);
       const reported = shape.frameworks.flatMap(({ role }, i) => {

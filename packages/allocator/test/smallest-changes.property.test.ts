@@ -1,6 +1,6 @@
 import { Random } from "@mesolite/base";
 import { limitsFromNumbers, topLevelRole, type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Allocator } from "../src/allocator.ts";
 import type { FrameworkSpec } from "../src/framework.ts";
@@ -172,9 +172,9 @@ function after(
   return { kind, offered: offers.some((offer) => offer.frameworkId === "it" && offer.agentId === "agent") };
 }
 
-it("the suggested changes make a round offer the agent, and omitting or reducing any of them does not", () => {
+it("the suggested changes make a round offer the agent, and omitting or reducing any of them does not", async () => {
   const seen = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, (shape) => {
       const { kind, changes } = explained(build(shape));
       expect(changes.length === 0).toBe(kind === "wouldBeOffered");

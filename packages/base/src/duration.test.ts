@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { formatDurationMs, parseDurationMs } from "./duration.ts";
 
@@ -19,8 +19,8 @@ test.each(["10", "secs", "10 minutes", "", "1e3secs", "10MINS"])("rejects %j and
   if (!parsed.ok) expect(parsed.error).toContain(`"${text}"`);
 });
 
-test("whole nanoseconds survive printing and parsing", () => {
-  fc.assert(
+test("whole nanoseconds survive printing and parsing", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 45 }), (ns) => {
       const parsed = parseDurationMs(formatDurationMs(ns / 1e6));
       expect(parsed.ok && Math.round(parsed.value * 1e6)).toBe(ns);

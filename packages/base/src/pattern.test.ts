@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compilePattern, type Pattern, patternOf } from "./pattern.ts";
 
@@ -22,8 +22,8 @@ const { pattern: patterns } = fc.letrec<{ pattern: string }>((tie) => ({
 }));
 const texts = fc.array(fc.constantFrom("a", "b", "-", ".", "7"), { maxLength: 8 }).map((chars) => chars.join(""));
 
-it("matches whole strings, with the same results as RegExp", () => {
-  fc.assert(
+it("matches whole strings, with the same results as RegExp", async () => {
+  await fc.assert(
     fc.property(patterns, fc.array(texts, { minLength: 5, maxLength: 5 }), (pattern, candidates) => {
       const own = new RegExp(`^(?:${pattern})$`);
       const ours = compiled(pattern);

@@ -1,10 +1,10 @@
 import { arrayParts, chunked } from "./chunks.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 
 describe("chunked", () => {
-  it("preserves the text and produces slices of a few tens of kilobytes", () => {
-    fc.assert(
+  it("preserves the text and produces slices of a few tens of kilobytes", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1, maxLength: 20_000 }), { maxLength: 30 }), (parts) => {
         const slices = [...chunked(parts)];
         expect(slices.join("")).toBe(parts.join(""));

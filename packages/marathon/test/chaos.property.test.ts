@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { TaskState } from "@mesolite/wire";
 import { expect, it } from "vitest";
 import { agents, FakeCluster, sleepApp, type FakeTask } from "./fake-cluster.ts";
@@ -86,8 +86,8 @@ function known(c: FakeCluster): Json[] {
   return items.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-it("converges to exactly the desired tasks once faults stop", () => {
-  fc.assert(
+it("converges to exactly the desired tasks once faults stop", async () => {
+  await fc.assert(
     fc.property(fc.array(action, { minLength: 1, maxLength: 25 }), fc.nat(), (actions, seed) => {
       const c = new FakeCluster(agents(3, 8)).start(seed);
       for (const one of actions) perform(c, one);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { FakeCluster, sleepApp, type FakeAgent } from "./fake-cluster.ts";
 
@@ -49,12 +49,12 @@ const acts: Record<string, Act> = {
   peopleKill: (c) => void c.http("DELETE", "/v2/apps//all/tasks"),
 };
 
-it("no agent ever has two instances, and eventually every matching agent with capacity has one", () => {
+it("no agent ever has two instances, and eventually every matching agent with capacity has one", async () => {
   const scenario = fc.array(fc.tuple(fc.constantFrom(...Object.keys(acts)), fc.nat(), fc.integer({ min: 0, max: 15_000 })), {
     minLength: 1,
     maxLength: 9,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, (steps) => {
       const c = new FakeCluster([agent("a", "r1", 2), agent("b", "r2", 2)]).start();
       c.afterEach = () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { FakeCluster, sleepApp, type FakeAgent, type FakeTask } from "./fake-cluster.ts";
 
@@ -21,7 +21,7 @@ function spread(tasks: readonly FakeTask[], groups: number): number[] {
   return sizes;
 }
 
-it("keeps GROUP_BY groups within one instance of each other when scaling up and down", () => {
+it("keeps GROUP_BY groups within one instance of each other when scaling up and down", async () => {
   const scenario = fc.record({
     groups: fc.integer({ min: 1, max: 4 }),
     agentsEach: fc.integer({ min: 1, max: 3 }),
@@ -29,7 +29,7 @@ it("keeps GROUP_BY groups within one instance of each other when scaling up and 
     fewer: fc.integer({ min: 1, max: 14 }),
     seed: fc.nat(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, ({ groups, agentsEach, instances, fewer, seed }) => {
       const c = new FakeCluster(racks(groups, agentsEach)).start(seed);
       c.http("POST", "/v2/apps", sleepApp("/a", instances, { constraints: [["rack", "GROUP_BY", String(groups)]] }));

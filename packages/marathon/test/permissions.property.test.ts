@@ -8,7 +8,7 @@ import { affectedApps } from "../src/model/deployment.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { HttpResponse } from "./http-response.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const of = (name: string, ...values: string[]) => ({ principals: { values: [name] }, apps: { values } });
 const rules = [of("olga", "/", "/%"), of("ann", "/eng/%")];
@@ -87,12 +87,12 @@ function others(c: FakeCluster): unknown {
   };
 }
 
-it("no request by a user with permissions for one group changes anything outside that group", () => {
+it("no request by a user with permissions for one group changes anything outside that group", async () => {
   if (!acls.ok) throw new Error(acls.error);
   const config = { acls: acls.value };
   const turn = fc.record({ who: fc.constantFrom("ann", "olga"), request, waits: fc.boolean() });
   let [allowed, refused] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(turn, { maxLength: 25 }), (turns) => {
       const c = cluster(2, config);
       c.principal = "olga";

@@ -8,7 +8,7 @@ import { applyFit, type FitChange, smallestFit } from "../src/matching/smallest-
 import type { Instance } from "../src/model/instance.ts";
 import type { App } from "../src/runspec/app/app.ts";
 import { newApp, readRawApp } from "../src/runspec/app/read-app.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const context = { config: defaultConfig, nowMs: 1_000_000, homeRegion: "here" };
 
@@ -131,9 +131,9 @@ function lesser(change: FitChange): FitChange[] {
   }
 }
 
-it("the suggested changes make a task fit, but not if one is omitted or slightly reduced", () => {
+it("the suggested changes make a task fit, but not if one is omitted or slightly reduced", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(apps, offers, others, (one, offer, placed) => {
       const changes = smallestFit(one, offer, placed, context);
       const start: Case = { app: one, offer };
@@ -150,8 +150,8 @@ it("the suggested changes make a task fit, but not if one is omitted or slightly
   expect([...seen].sort()).toEqual(["acceptRoles", "constraint", "label", "maintenance", "ports", "role", "scalar"]);
 });
 
-it("an app that reduces its requests by the suggested amounts also fits", () => {
-  fc.assert(
+it("an app that reduces its requests by the suggested amounts also fits", async () => {
+  await fc.assert(
     fc.property(apps, offers, others, (one, offer, placed) => {
       const changes = smallestFit(one, offer, placed, context);
       const { app: rest, offer: changed } = changes.filter(({ kind }) => kind !== "scalar").reduce(applyFit, { app: one, offer });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { agents, FakeCluster, sleepApp, type FakeAgent } from "./fake-cluster.ts";
 
@@ -54,9 +54,9 @@ test("a dry run predicts where the instances are placed", () => {
   expect([0, 1, 2].map(sum)).toEqual([2, 2, 2]);
 });
 
-it("never waits longer than an app without spread, for any set of agents", () => {
+it("never waits longer than an app without spread, for any set of agents", async () => {
   const size = fc.integer({ min: 0, max: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(size, size, size), fc.integer({ min: 1, max: 12 }), fc.nat(), (sizes, instances, seed) => {
       const run = (more: object): FakeCluster => {
         const c = new FakeCluster(zones(sizes, 0.4)).start(seed);
@@ -175,9 +175,9 @@ describe("default spreading", () => {
     expect(byAgent(c)).toEqual(expected);
   });
 
-  it("is as even as the capacity allows, places as much as packing, and matches the dry run", () => {
+  it("is as even as the capacity allows, places as much as packing, and matches the dry run", async () => {
     const capacities = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(capacities, fc.integer({ min: 1, max: 20 }), fc.boolean(), (slots, instances, isSeparate) => {
         const c = new FakeCluster(agents(slots.length).map((agent, i) => ({ ...agent, cpus: slots[i]! / 10 }))).start();
         if (isSeparate) offerSeparately(c);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Field, OldMarathon, type Release } from "./old-marathon.ts";
 import { app, startImported, running, t0 } from "./taken-over.ts";
@@ -9,8 +9,8 @@ const instances = fc.integer({ min: 0, max: 4 });
 /** The history of an app. Each version changes either its command or only its scale. */
 const history = fc.array(fc.record({ isScaling: fc.boolean(), instances }), { minLength: 1, maxLength: 4 });
 
-it("for any history of Mesosphere Marathon, every desired task keeps running and no other task is launched", () => {
-  fc.assert(
+it("for any history of Mesosphere Marathon, every desired task keeps running and no other task is launched", async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...releases), fc.array(history, { maxLength: 4 }), fc.nat(), (release, apps, pick) => {
       const old = new OldMarathon(release);
       const ofApps = apps.map((versions, i) => {

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { capacityBounds, replaceMoves } from "../src/model/replace.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 const capacity = fc.constantFrom(0, 0.1, 0.25, 0.5, 0.75, 1);
 
-it("keeps a rolling restart within the limits of its upgrade strategy throughout", () => {
+it("keeps a rolling restart within the limits of its upgrade strategy throughout", async () => {
   const scenario = fc.record({
     instances: fc.integer({ min: 1, max: 8 }),
     minimumHealthCapacity: capacity,
@@ -13,7 +13,7 @@ it("keeps a rolling restart within the limits of its upgrade strategy throughout
     seed: fc.nat(),
     slowKills: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(scenario, ({ instances, minimumHealthCapacity, maximumOverCapacity, seed, slowKills }) => {
       const c = new FakeCluster(agents(4)).start(seed);
       const upgradeStrategy = { minimumHealthCapacity, maximumOverCapacity };
@@ -44,7 +44,7 @@ it("keeps a rolling restart within the limits of its upgrade strategy throughout
   );
 });
 
-it("never plans a move that exceeds a limit, for any instance counts", () => {
+it("never plans a move that exceeds a limit, for any instance counts", async () => {
   const count = fc.integer({ min: 0, max: 12 });
   const counts = fc
     .record({
@@ -57,7 +57,7 @@ it("never plans a move that exceeds a limit, for any instance counts", () => {
     })
     .filter(({ newReady, newTotal }) => newReady <= newTotal);
   const strategy = fc.record({ minimumHealthCapacity: capacity, maximumOverCapacity: capacity });
-  fc.assert(
+  await fc.assert(
     fc.property(counts, strategy, (c, s) => {
       const moves = replaceMoves(c, s);
       const healthy = c.oldHealthy + c.newReady;
@@ -83,10 +83,10 @@ it.each([
   expect(moves).toMatchObject({ killUnhealthy, start: 0 });
 });
 
-it("always has a move left until the restart is done, when nothing is pending", () => {
+it("always has a move left until the restart is done, when nothing is pending", async () => {
   const strategy = fc.record({ minimumHealthCapacity: capacity, maximumOverCapacity: capacity });
   const old = fc.integer({ min: 0, max: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 10 }), old, old, old, strategy, (wanted, oldHealthy, oldUnhealthy, fresh, s) => {
       const newReady = Math.min(fresh, wanted);
       const moves = replaceMoves({ wanted, oldHealthy, oldUnhealthy, oldDying: 0, newTotal: newReady, newReady }, s);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type FakeScheduler, taskOn } from "./kit/fake-scheduler.ts";
 import type { FakeAgent } from "./kit/fake-agent.ts";
@@ -38,11 +38,11 @@ describe("an ACCEPT with many tasks", () => {
     expect(framework.offers.at(-1)?.resources?.[0]?.scalar?.value).toBe(1.5);
   });
 
-  test("produces the same messages and responses in the same order as an unsliced one", () => {
+  test("produces the same messages and responses in the same order as an unsliced one", async () => {
     const resources = fc.constantFrom("cpus:0.5;mem:32", "cpus:3", "ports:[31000-31001]", "cpus:1;ports:[31001-31003]", "cpus:9");
     const task = fc.record({ id: fc.constantFrom("a", "b", "c", "d", "e"), resources });
     const operation = fc.oneof(fc.array(task, { maxLength: 6 }), fc.constantFrom("RESERVE" as const, "CREATE" as const));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { minLength: 1, maxLength: 4 }), fc.boolean(), (operations, isValid) => {
         const run = (mostPerSlice?: number): unknown[] => {
           const { world, agent, framework } = offered(mostPerSlice);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { TaskInfo, TaskState } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
 import type { FakeAgent } from "./kit/fake-agent.ts";
@@ -228,9 +228,9 @@ function leave(agent: FakeAgent): void {
 }
 
 describe("resources are conserved", () => {
-  test.each([undefined, 1])("after any sequence of events, with slices of at most %s", (mostPerSlice) => {
+  test.each([undefined, 1])("after any sequence of events, with slices of at most %s", async (mostPerSlice) => {
     let launched = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { minLength: 20, maxLength: 80, size: "max" }), (commands) => {
         const actors = new Actors(mostPerSlice);
         for (const agent of actors.agents.slice(1)) agent.register();

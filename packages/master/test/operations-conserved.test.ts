@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { must } from "@mesolite/base";
 import { formatResources, isSameVolume, quantitiesOf, resourcesEqual, type Resource, type Resources } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
@@ -174,9 +174,9 @@ function resized(volume: Resource, resources: Resources): Offer_Operation {
   return { type: "SHRINK_VOLUME", shrink_volume: { volume, subtract: { value: (volume.scalar?.value ?? 0) / 2 } } };
 }
 
-test("no reservation or volume is lost, duplicated or moved to another role", () => {
+test("no reservation or volume is lost, duplicated or moved to another role", async () => {
   const done = new Map<string, number>();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 15, maxLength: 30, size: "max" }), (commands) => {
       const actors = new Actors();
       for (const c of commands) {

@@ -10,7 +10,7 @@ import { clusterState, commandFramework, contextOf, requestOf } from "./cluster.
 import type { FakeAgent } from "./kit/fake-agent.ts";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const headers = { "Content-Type": "application/json", Accept: "application/json" };
 
@@ -162,7 +162,7 @@ function ofEvents(events: readonly master.Event[]): Seen {
   return { frameworks: sorted(received.flatMap((one) => one.frameworks)), tasks: sorted(received.flatMap((one) => one.tasks)) };
 }
 
-test("a viewer sees the same frameworks and tasks in every endpoint and in events", () => {
+test("a viewer sees the same frameworks and tasks in every endpoint and in events", async () => {
   const some = fc.subarray([...users], { minLength: 1 }) as fc.Arbitrary<readonly string[]>;
   const entity = fc.oneof(fc.constantFrom("ANY" as const, "NONE" as const), some, some, some);
   const principals = fc.constantFrom("ANY" as const, "NONE" as const, ["ann"], ["bea"], ["ann", "bea"]);
@@ -184,7 +184,7 @@ test("a viewer sees the same frameworks and tasks in every endpoint and in event
   const steps = fc.array(step, { minLength: 6, maxLength: 20 });
   const who = fc.constantFrom(undefined, "ann", "bea");
   let partial = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(acls, who, steps, (acls, principal, steps) => {
       const { world, events } = live(acls, principal, steps);
       const viewer = new Viewer(acls, principal);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { MachineRole } from "@mesolite/api";
 import { ok, type Result } from "@mesolite/base";
@@ -139,12 +139,12 @@ test("a large state is validated in steps, and an error still names the machine"
   expect(validateClusterState({ ...first, machines })).toMatchObject({ error: "machines[1499].ip must be a string" });
 });
 
-test("no sequence of changes breaks an invariant, reuses a ZooKeeper ID, or lets an agent token add a master", () => {
+test("no sequence of changes breaks an invariant, reuses a ZooKeeper ID, or lets an agent token add a master", async () => {
   const small = fc.integer({ min: 1, max: 6 });
   const role = fc.constantFrom<MachineRole>("master", "agent");
   const kind = fc.constantFrom("join", "join", "join", "ready", "ready", "remove", "recover", "revoke", "wait");
   const step = fc.record({ kind, key: small, name: small, ip: small, role, token: role, pick: fc.nat(9) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       let [state, nowMs] = [first, 0];
       const owners = new Map([[1, "id1"]]);

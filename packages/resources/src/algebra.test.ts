@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   addResources,
@@ -72,12 +72,12 @@ const resources: fc.Arbitrary<Resources> = fc
 const additive: fc.Arbitrary<Resources> = resources.map((list) => list.filter((r) => r.type === "SCALAR"));
 
 describe("resource algebra", () => {
-  it("subtraction reverses addition", () => {
-    fc.assert(fc.property(additive, additive, (a, b) => resourcesEqual(subtractResources(addResources(a, b), b), a)));
+  it("subtraction reverses addition", async () => {
+    await fc.assert(fc.property(additive, additive, (a, b) => resourcesEqual(subtractResources(addResources(a, b), b), a)));
   });
 
-  it("addition is commutative and associative", () => {
-    fc.assert(
+  it("addition is commutative and associative", async () => {
+    await fc.assert(
       fc.property(resources, resources, resources, (a, b, c) => {
         expect(resourcesEqual(addResources(a, b), addResources(b, a))).toBe(true);
         expect(resourcesEqual(addResources(addResources(a, b), c), addResources(a, addResources(b, c)))).toBe(true);
@@ -86,12 +86,12 @@ describe("resource algebra", () => {
     );
   });
 
-  it("adding a long list equals adding its entries one by one", () => {
+  it("adding a long list equals adding its entries one by one", async () => {
     const long = fc
       .array(resources, { minLength: 4, maxLength: 14 })
       .map((lists) => lists.flat())
       .map((list) => [...list, ...list.slice(0, 3)]);
-    fc.assert(
+    await fc.assert(
       fc.property(resources, long, (a, b) => {
         const oneByOne = b.reduce<Resources>((sum, resource) => addResources(sum, [resource]), a);
         expect(addResources(a, b)).toEqual(oneByOne);
@@ -99,8 +99,8 @@ describe("resource algebra", () => {
     );
   });
 
-  it("a sum contains both operands, and a - a is empty", () => {
-    fc.assert(
+  it("a sum contains both operands, and a - a is empty", async () => {
+    await fc.assert(
       fc.property(resources, resources, (a, b) => {
         const sum = addResources(a, b);
         expect(containsResources(sum, a)).toBe(true);
@@ -111,16 +111,16 @@ describe("resource algebra", () => {
     );
   });
 
-  it("a list does not contain a larger list", () => {
-    fc.assert(
+  it("a list does not contain a larger list", async () => {
+    await fc.assert(
       fc.property(resources, scalar, (a, one) => {
         expect(containsResources(a, addResources(a, [one]))).toBe(false);
       }),
     );
   });
 
-  it("sums, reservations and allocation info preserve quantities", () => {
-    fc.assert(
+  it("sums, reservations and allocation info preserve quantities", async () => {
+    await fc.assert(
       fc.property(additive, additive, (a, b) => {
         const total = new Map(quantitiesOf(a));
         for (const [name, millis] of quantitiesOf(b)) total.set(name, (total.get(name) ?? 0) + millis);
@@ -129,8 +129,8 @@ describe("resource algebra", () => {
     );
   });
 
-  it("unallocate reverses allocate", () => {
-    fc.assert(
+  it("unallocate reverses allocate", async () => {
+    await fc.assert(
       fc.property(resources, (list) => {
         const plain = unallocate(list);
         expect(resourcesEqual(unallocate(allocate(plain, "a")), plain)).toBe(true);
@@ -139,8 +139,8 @@ describe("resource algebra", () => {
     );
   });
 
-  it("a role can be allocated unreserved resources, its own, and those of its ancestors", () => {
-    fc.assert(
+  it("a role can be allocated unreserved resources, its own, and those of its ancestors", async () => {
+    await fc.assert(
       fc.property(resources, (list) => {
         for (const r of list) {
           expect(isAllocatableTo(r, "a/b")).toBe(["a", "a/b", undefined].includes(r.reservations?.at(-1)?.role));

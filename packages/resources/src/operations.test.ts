@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ok, type Result } from "@mesolite/base";
 import {
@@ -42,9 +42,9 @@ const step = fc.record({
 
 const total = normalize([cpus(8), disk(100), ports, { ...disk(20), reservations: [{ type: "STATIC", role: "a" }] }]);
 
-it("conserves resources across any sequence of reserve, create, resize and release operations", () => {
+it("conserves resources across any sequence of reserve, create, resize and release operations", async () => {
   let applied = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
       let resources = total;
       for (const [number, { kind, pick, millis }] of steps.entries()) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { addRanges, coalesce, formatRanges, rangesContain, rangesEqual, subtractRanges } from "./ranges.ts";
 
@@ -10,8 +10,8 @@ const numbers = (list: readonly { begin: number; end: number }[]): Set<number> =
   new Set(list.flatMap(({ begin, end }) => Array.from({ length: end - begin + 1 }, (_, i) => begin + i)));
 
 describe("ranges", () => {
-  it("behave like sets of integers", () => {
-    fc.assert(
+  it("behave like sets of integers", async () => {
+    await fc.assert(
       fc.property(ranges, ranges, (a, b) => {
         const [x, y] = [numbers(a), numbers(b)];
         expect(numbers(addRanges(a, b))).toEqual(new Set([...x, ...y]));
@@ -22,11 +22,11 @@ describe("ranges", () => {
     );
   });
 
-  it("stay correct when heavily fragmented, across repeated additions and subtractions", () => {
+  it("stay correct when heavily fragmented, across repeated additions and subtractions", async () => {
     const change = fc.record({ isAdded: fc.boolean(), piece: ranges.map((list) => list.slice(0, 3)), at: fc.nat({ max: 400 }) });
     const pieces = (gap: number): { begin: number; end: number }[] =>
       Array.from({ length: 100 }, (_, i) => ({ begin: gap * i, end: gap * i }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.array(change, { maxLength: 8 }), (gap, changes) => {
         let list: readonly { begin: number; end: number }[] = pieces(gap);
         const expected = numbers(list);

@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersion } from "./resource-version.ts";
 
@@ -7,8 +7,8 @@ const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.r
 const someTime = fc.integer({ min: 0, max: 2 ** 47 });
 
 describe("resource versions of an agent", () => {
-  test("are ordered by creation, even if the clock goes back", () => {
-    fc.assert(
+  test("are ordered by creation, even if the clock goes back", async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.array(someTime, { minLength: 2, maxLength: 20 }), (seed, [first = 0, ...times]) => {
         const versions = [firstResourceVersion(new Random(seed), first)];
         for (const timeMs of times) versions.push(nextResourceVersion(versions.at(-1) ?? "", timeMs));

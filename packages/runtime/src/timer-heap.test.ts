@@ -1,16 +1,16 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { TimerHeap } from "./timer-heap.ts";
 
 type Op = { readonly set: number; readonly atMs: number } | { readonly clear: number } | { readonly now: number };
 
-test("behaves like a sorted list", () => {
+test("behaves like a sorted list", async () => {
   const op: fc.Arbitrary<Op> = fc.oneof(
     { weight: 4, arbitrary: fc.record({ set: fc.nat(9), atMs: fc.nat(50) }) },
     { weight: 1, arbitrary: fc.record({ clear: fc.nat(9) }) },
     { weight: 2, arbitrary: fc.record({ now: fc.nat(50) }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(op, { maxLength: 300 }), (ops) => {
       const heap = new TimerHeap<string>();
       let list: { id: string; atMs: number; value: string }[] = [];

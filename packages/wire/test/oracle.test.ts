@@ -62,9 +62,9 @@ describe("every message type, against protobufjs", () => {
   });
 
   for (const codec of codecs) {
-    it(codec.name, () => {
+    it(codec.name, async () => {
       const type = root.lookupType(codec.name);
-      fc.assert(
+      await fc.assert(
         fc.property(arbitraryMessage(codec.schema), (message) => {
           const bytes = codec.encode(message);
           expect(bytes).toEqual(oracleEncode(type, message));
@@ -89,8 +89,8 @@ const large: readonly MessageCodec<object>[] = [
 
 describe("large types, with more runs", () => {
   for (const codec of large) {
-    it(`${codec.name}: a JSON round trip preserves the message`, () => {
-      fc.assert(
+    it(`${codec.name}: a JSON round trip preserves the message`, async () => {
+      await fc.assert(
         fc.property(arbitraryMessage(codec.schema), (message) => {
           const json: unknown = JSON.parse(codec.toJsonText(message));
           // Explicit defaults appear in JSON, so the first trip may add fields; from then on nothing changes.
@@ -103,9 +103,9 @@ describe("large types, with more runs", () => {
       );
     });
 
-    it(`${codec.name}: corrupted bytes yield either a message or a WireError`, () => {
+    it(`${codec.name}: corrupted bytes yield either a message or a WireError`, async () => {
       const damage = fc.tuple(fc.nat(), fc.nat(255), fc.nat());
-      fc.assert(
+      await fc.assert(
         fc.property(arbitraryMessage(codec.schema), damage, (message, [at, byte, cut]) => {
           const bytes = codec.encode(message);
           if (bytes.length === 0) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lineFinder } from "./line-finder.ts";
 
@@ -40,11 +40,11 @@ test.each([
   expect(found(pattern, true, block)).toEqual([line]);
 });
 
-test("finds the lines that the expression matches one by one", () => {
+test("finds the lines that the expression matches one by one", async () => {
   const textOf = (parts: string): fc.Arbitrary<string> =>
     fc.array(fc.constantFrom(...parts.split(" ")), { maxLength: 7 }).map((chosen) => chosen.join(""));
   const pattern = textOf(String.raw`a b é É 😀 . \. \| \s \x61 \u0062 \1 [ab|] [^a] (a|b) (?!a) (?<!\s) | * + ? {0} {1,2} ^ $`);
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, fc.boolean(), textOf("a b ab é É 😀 . | \n \n"), (source, ignoreCase, text) => {
       let expression: RegExp;
       try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { agentFlags } from "@mesolite/agent-server/flags";
 import { marathonFlags } from "@mesolite/marathon-server/flags";
@@ -317,7 +317,7 @@ test("a row's meaning converts the value, and rejects an invalid one only when t
   expect(() => marathon.new_group_enforce_role).toThrow(expect.objectContaining({ exitStatus: 112 }));
 });
 
-test("any input yields flags, a text to print, or an error that names part of the input", () => {
+test("any input yields flags, a text to print, or an error that names part of the input", async () => {
   const specs = [
     flag("size", "bytes", "1MB", "Size"),
     flag("on", "bool", "false", "On"),
@@ -327,7 +327,7 @@ test("any input yields flags, a text to print, or an error that names part of th
     fc.constantFrom("--size", "--on", "--no-on", "--where", "--size=2GB", "--on=true", "--", "--no-size"),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 5 }), (argv) => {
       for (const outcome of [parseStoutFlags(input(specs, argv)), parseMarathonFlags(input(specs, argv))]) {
         if (outcome.kind === "refused") expect(outcome.message.length).toBeGreaterThan(10);

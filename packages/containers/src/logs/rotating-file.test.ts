@@ -1,6 +1,6 @@
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { decodeLogTimes, parseLogIndex } from "@mesolite/base";
 import { keptOutput } from "../../test/task-output.ts";
@@ -24,7 +24,7 @@ function newSandbox(rotatedFiles = 2) {
   return { root, sandboxDir, file, drops, path, read, write, offsets };
 }
 
-test("for any writes, the files hold the end of the stream, none exceeds the limit, and the index gives their offsets", () => {
+test("for any writes, the files hold the end of the stream, none exceeds the limit, and the index gives their offsets", async () => {
   const chunk = fc.string({ unit: fc.constantFrom("a", "\xe9", "\n"), maxLength: 25 });
   const property = fc.property(fc.array(fc.tuple(chunk, fc.boolean())), fc.nat(3), (writes, rotatedFiles) => {
     const { sandboxDir, file, path, read, write, offsets } = newSandbox(rotatedFiles);
@@ -43,7 +43,7 @@ test("for any writes, the files hold the end of the stream, none exceeds the lim
       expect(fs.statSync(path(name)).size).toBeLessThanOrEqual(10);
     }
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test("a file ends after a whole line, unless the line is too long for that", () => {

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "@mesolite/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import { electionContract } from "../contract/election-contract.ts";
 import { storeContract } from "../contract/store-contract.ts";
@@ -87,7 +87,7 @@ const step = fc.oneof(
 
 test("acknowledged commits survive crashes and full disks, and every commit is atomic", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer(), fc.array(step, { maxLength: 60 }), async (seed, steps) => {
+    fc.property(fc.integer(), fc.array(step, { maxLength: 60 }), async (seed, steps) => {
       const disk = new SimDisk(new Random(seed));
       const open = (): Promise<Store> => openEmbeddedStore({ disk: disk.mount(), dir: "/s", compactAtBytes: 600 });
       const model = new Model();
@@ -164,7 +164,7 @@ function failRotations(disk: SimDisk, nth: () => number, code: string): void {
 
 test("commits continue whichever step of a log rotation fails, and a torn commit is not treated as corruption", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer(),
       fc.array(fc.integer({ min: 0, max: 7 }), { minLength: 1, maxLength: 6 }),
       fc.constantFrom("EIO", "ENOSPC"),

@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SimDisk } from "../disk/sim-disk.ts";
 import type { Put, Store } from "../interfaces.ts";
@@ -87,7 +87,7 @@ const step = fc.oneof(
 test("whichever disk call fails or is cut by a power loss, acknowledged commits survive and the store opens", async () => {
   const steps = fc.array(step, { minLength: 40, maxLength: 120 });
   await fc.assert(
-    fc.asyncProperty(fc.integer(), fc.constantFrom(1_500, 100_000), steps, async (seed, compactAtBytes, actions) => {
+    fc.property(fc.integer(), fc.constantFrom(1_500, 100_000), steps, async (seed, compactAtBytes, actions) => {
       const disk = new SimDisk(new Random(seed));
       let store = await open(disk, compactAtBytes);
       let acknowledged: Record<string, string | undefined> = {};

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeIntent, encodeIntent } from "./intent.ts";
 import { maxPartBytes } from "./store-layout.ts";
@@ -9,7 +9,7 @@ test("an intent decodes to the commit that was encoded", async () => {
     fc.record({ key: fc.string({ unit: "grapheme" }), value: fc.option(fc.uint8Array(), { nil: undefined }) }),
   );
   await fc.assert(
-    fc.asyncProperty(puts, async (commit) => {
+    fc.property(puts, async (commit) => {
       const read = await decodeIntent("/i", await encodeIntent(commit));
       expect(read.map(({ key, value }) => [key, value && [...value]])).toEqual(
         commit.map(({ key, value }) => [key, value && [...value]]),

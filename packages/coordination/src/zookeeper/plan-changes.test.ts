@@ -1,5 +1,5 @@
 import type { ChangeRequest } from "@mesolite/zookeeper";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { changeBytes, groupChanges, type KnownNodes, planChanges, type EncodedPut } from "./plan-changes.ts";
 import { maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
@@ -33,8 +33,8 @@ const ready = ({ key, value }: typeof put extends fc.Arbitrary<infer T> ? T : ne
   value: value && { head: node(value.head), parts: value.parts.map(node) },
 });
 
-test("the planned changes are valid for any previous contents and leave exactly the latest values", () => {
-  fc.assert(
+test("the planned changes are valid for any previous contents and leave exactly the latest values", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(put, { maxLength: 6 }), { maxLength: 5 }), (commits) => {
       const tree = new Map<string, string>();
       const known: KnownNodes = new Map();
@@ -58,9 +58,9 @@ test("the planned changes are valid for any previous contents and leave exactly 
   );
 });
 
-test("groups preserve the order and stay within the limits of a multi", () => {
+test("groups preserve the order and stay within the limits of a multi", async () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 500_000 }), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 0, max: 2500 }), (large, small) => {
       const changes = [...large, ...Array.from({ length: small }, () => 1)].map(
         (size, i) => ({ kind: "create", path: `/n${i}`, data: new Uint8Array(size) }) as const,

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { keyOf, nodeNameOf, nodePathOf } from "./store-layout.ts";
 
-test("every key maps to a valid node name and back", () => {
+test("every key maps to a valid node name and back", async () => {
   const keys = fc.oneof(fc.string({ unit: "binary" }), fc.constantFrom("", ".", "..", "%", "a/b", "a%2Fb", "/", "\0"));
-  fc.assert(
+  await fc.assert(
     fc.property(keys, (key) => {
       const name = nodeNameOf(key);
       expect(name).toMatch(/^[^/\0]+$/);

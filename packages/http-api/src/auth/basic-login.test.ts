@@ -5,10 +5,10 @@ import { basicAuthorization, parseBasicLogin } from "./basic-login.ts";
 
 const headerOf = (pair: string): string => `Basic ${encodeBase64(encodeUtf8(pair))}`;
 
-test("parses every principal and secret that a client can send", () => {
+test("parses every principal and secret that a client can send", async () => {
   const principals = fc.string({ unit: "grapheme" }).filter((text) => !text.includes(":"));
   const schemes = fc.constantFrom("Basic ", "basic ", "BASIC  ", "Basic\t");
-  fc.assert(
+  await fc.assert(
     fc.property(principals, fc.string({ unit: "grapheme" }), schemes, fc.boolean(), (principal, secret, scheme, isPadded) => {
       const encoded = encodeBase64(encodeUtf8(`${principal}:${secret}`));
       const login = parseBasicLogin(scheme + (isPadded ? encoded : encoded.replace(/=+$/, "")));
@@ -18,13 +18,13 @@ test("parses every principal and secret that a client can send", () => {
   );
 });
 
-test("returns undefined for any other text, and never throws", () => {
+test("returns undefined for any other text, and never throws", async () => {
   const texts = fc.oneof(
     fc.string({ unit: "grapheme" }),
     fc.string({ unit: "grapheme" }).map((text) => `Basic ${text}`),
     fc.string({ unit: fc.constantFrom(..."AZaz09+/= ") }).map((text) => `Basic ${text}`),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const login = parseBasicLogin(text);
       if (login === undefined) return;

@@ -48,9 +48,9 @@ test("a single-credential file must contain exactly one credential", () => {
 
 const word = fc.stringMatching(/^[^\s{[]\S{0,20}$/u);
 
-test("the line format and the JSON format yield the same credentials", () => {
+test("the line format and the JSON format yield the same credentials", async () => {
   const lineEnd = fc.constantFrom("\n", "\r\n", "\r", "\n\n");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(word, { minLength: 1, maxLength: 5 }), word, lineEnd, (principals, secret, end) => {
       const expected = { ok: true, value: new Map(principals.map((principal) => [principal, secret])) };
       expect(parseCredentials(principals.map((principal) => `${principal} ${secret}`).join(end))).toEqual(expected);
@@ -59,13 +59,13 @@ test("the line format and the JSON format yield the same credentials", () => {
   );
 });
 
-test("an error message never contains a secret", () => {
+test("an error message never contains a secret", async () => {
   const secret = "s3cret-of-ann";
   const around = fc.oneof(
     fc.string(),
     fc.constantFrom("{", '{"credentials":[', '{"principal":"ann","secret":"', '"', ",", "ann ", "\n"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(around), fc.array(around), (before, after) => {
       const read = parseCredentials(before.join("") + secret + after.join(""));
       if (!read.ok) expect(read.error).not.toContain(secret);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { type AclAction, aclActions } from "./acl-actions.ts";
 import { type AclEntity, type AclRule, decide } from "./decide.ts";
@@ -119,13 +119,13 @@ function match(asked: string | undefined, entity: AclEntity, isRole: boolean): {
   return { speaks: isThere, allows: isThere };
 }
 
-test("decisions match Apache Mesos's tables for any rules", () => {
+test("decisions match Apache Mesos's tables for any rules", async () => {
   const name = fc.constantFrom("a", "b", "a/b", "a/b/c", "ab", "a/%", "a/b/%");
   const entity = fc.oneof(fc.constantFrom("ANY" as const, "NONE" as const), fc.array(name, { maxLength: 3 }));
   const rules = fc.array(fc.record({ principals: entity, objects: entity }), { maxLength: 4 });
   const action = fc.constantFrom("run_tasks" as const, "register_frameworks" as const);
   const asked = fc.option(fc.constantFrom("a", "b", "a/b", "a/b/c", "ab", "c"), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(action, rules, fc.boolean(), asked, asked, (action, list, permissive, principal, object) => {
       const isRole = aclActions[action].kind === "role";
       const results = list.map(

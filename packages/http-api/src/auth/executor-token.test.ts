@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { executorToken, readExecutorToken } from "./executor-token.ts";
 
@@ -29,8 +29,8 @@ test("accepts the signature of the RFC's example token", () => {
 
 const ids = fc.string({ unit: "binary", maxLength: 255 }).filter((id) => id.isWellFormed());
 
-test("a token identifies its executor and is only valid with its own key", () => {
-  fc.assert(
+test("a token identifies its executor and is only valid with its own key", async () => {
+  await fc.assert(
     fc.property(ids, ids, ids, (frameworkId, executorId, containerId) => {
       const someone = { frameworkId, executorId, containerId };
       const token = executorToken(someone, sign);
@@ -44,9 +44,9 @@ test("a token identifies its executor and is only valid with its own key", () =>
   );
 });
 
-test("rejects a token with a changed, removed or inserted character", () => {
+test("rejects a token with a changed, removed or inserted character", async () => {
   const token = executorToken(identity, sign);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(token.length - 1), fc.string({ maxLength: 2 }), (at, inserted) => {
       const changed = token.slice(0, at) + inserted + token.slice(at + 1);
       fc.pre(changed !== token);
@@ -55,9 +55,9 @@ test("rejects a token with a changed, removed or inserted character", () => {
   );
 });
 
-test("error messages never quote the input", () => {
-  fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void expect(read(text).ok).toBe(false)));
-  fc.assert(
+test("error messages never quote the input", async () => {
+  await fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void expect(read(text).ok).toBe(false)));
+  await fc.assert(
     fc.property(fc.json(), fc.json(), (header, payload) => {
       const answer = read(signed(JSON.parse(payload), JSON.parse(header)));
       if (!answer.ok) expect(answer.error).toMatch(/^[a-zA-Z0-9 ]+$/);

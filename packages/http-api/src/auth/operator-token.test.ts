@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { executorToken, readExecutorToken } from "./executor-token.ts";
 import { type KnownSigners, operatorToken, principalOfToken, readOperatorToken } from "./operator-token.ts";
@@ -21,9 +21,9 @@ function signed(payload: unknown, header: unknown = { alg: "HS256" }): string {
   return `${text}.${Buffer.from(sign(text)).toString("base64url")}`;
 }
 
-test("a token identifies its principal until it expires", () => {
+test("a token identifies its principal until it expires", async () => {
   const names = fc.string({ unit: fc.constantFrom("a", "ß", "🐬", "/", " ", '"', "\n", "."), minLength: 1, maxLength: 255 });
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.integer({ min: -1_000, max: 1_000 }), (principal, leftSec) => {
       const token = operatorToken({ principal, audience: "mesolite", endSec: nowSec + leftSec }, signer);
       expect(principalOfToken(token)).toBe(principal);
@@ -32,7 +32,7 @@ test("a token identifies its principal until it expires", () => {
   );
 });
 
-test("executor tokens and operator tokens are not interchangeable, even with the same key", () => {
+test("executor tokens and operator tokens are not interchangeable, even with the same key", async () => {
   const executor = executorToken({ frameworkId: "f", executorId: "e", containerId: "c" }, sign);
   expect(read(executor)).toEqual({ ok: false, error: "is an executor token" });
   const person = operatorToken({ principal: "ann", audience: "mesolite", endSec: nowSec + 60 }, signer);
@@ -41,7 +41,7 @@ test("executor tokens and operator tokens are not interchangeable, even with the
     fc.constantFrom("fid", "eid", "cid", "sub", "aud", "exp"),
     fc.constantFrom("x", "mesolite", nowSec + 9),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(claims, (both) => {
       const token = signed(both);
       expect(read(token).ok && readExecutorToken(token, sign, nowSec).ok).toBe(false);
@@ -53,9 +53,9 @@ test.each(["cid", "eid", "fid"])("an operator's token may have the claim %s", (c
   expect(read(signed({ ...ann, [claim]: "0oa-client" }))).toEqual({ ok: true, value: "ann" });
 });
 
-test("error messages never quote the input", () => {
-  fc.assert(fc.property(fc.string(), (text) => void expect(read(text).ok).toBe(false)));
-  fc.assert(
+test("error messages never quote the input", async () => {
+  await fc.assert(fc.property(fc.string(), (text) => void expect(read(text).ok).toBe(false)));
+  await fc.assert(
     fc.property(fc.json(), fc.json(), (header, payload) => {
       const answer = read(signed(JSON.parse(payload), JSON.parse(header)));
       // The error text is sent as a quoted string in a header.

@@ -106,9 +106,9 @@ const anyRule = fc.record({ principals: anyEntity, objects: anyEntity });
 /** Actions whose objects can have any name. */
 const namedFreely = ["run_tasks", "register_frameworks", "teardown_frameworks"] as const;
 
-test("formatted rules parse back to the same rules", () => {
+test("formatted rules parse back to the same rules", async () => {
   const anyRules = fc.dictionary(fc.constantFrom(...namedFreely), fc.array(anyRule, { maxLength: 4 }), { noNullPrototype: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), anyRules, (permissive, rules) => {
       const lines = Object.entries(rules).map(
         ([action, list]) => `"${action}":[${list.map((rule) => aclRuleText(action as AclAction, rule)).join(",")}]`,
@@ -121,7 +121,7 @@ test("formatted rules parse back to the same rules", () => {
   );
 });
 
-test("any JSON is either parsed or rejected with a one-line error", () => {
+test("any JSON is either parsed or rejected with a one-line error", async () => {
   const anyValue = fc.oneof(
     fc.jsonValue(),
     fc.dictionary(
@@ -129,7 +129,7 @@ test("any JSON is either parsed or rejected with a one-line error", () => {
       fc.oneof(fc.jsonValue(), fc.array(fc.jsonValue())),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyValue, (value) => {
       const read = parseAcls(JSON.stringify(value));
       if (read.ok)

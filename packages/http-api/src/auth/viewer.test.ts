@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { type AclAction, aclActionNames, aclActions } from "./acl-actions.ts";
 import { type AclEntity, type Acls, decide } from "./decide.ts";
@@ -26,9 +26,9 @@ const acls: fc.Arbitrary<Acls> = fc.record({
 });
 const principal = fc.option(name, { nil: undefined });
 
-test("a viewer's cached decisions match the rules", () => {
+test("a viewer's cached decisions match the rules", async () => {
   const asked = fc.array(fc.tuple(fc.constantFrom(...aclActionNames), fc.option(name, { nil: undefined })), { maxLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(acls, principal, asked, (acls, principal, asked) => {
       const viewer = new Viewer(acls, principal);
       for (const [action, object] of [...asked, ...asked]) {
@@ -40,9 +40,9 @@ test("a viewer's cached decisions match the rules", () => {
   );
 });
 
-test("mayAlways holds for every object, lacks for none, and a denial for all objects names the permission", () => {
+test("mayAlways holds for every object, lacks for none, and a denial for all objects names the permission", async () => {
   let always = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(acls, principal, (acls, principal) => {
       const viewer = new Viewer(acls, principal);
       const lacks = viewer.lacks();
@@ -62,8 +62,8 @@ test("mayAlways holds for every object, lacks for none, and a denial for all obj
 });
 
 describe("the ACL file", () => {
-  it("round-trips any rules", () => {
-    fc.assert(
+  it("round-trips any rules", async () => {
+    await fc.assert(
       fc.property(acls, (acls) => {
         const actions = Object.entries(acls.rules) as [AclAction, NonNullable<Acls["rules"][AclAction]>][];
         const members = actions.map(
@@ -75,7 +75,7 @@ describe("the ACL file", () => {
     );
   });
 
-  it("is either parsed or rejected with a one-line error", () => {
+  it("is either parsed or rejected with a one-line error", async () => {
     const word = fc.constantFrom("permissive", "run_tasks", "principals", "users", "type", "values", "ANY", "NONE", "SOME", "x");
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -88,7 +88,7 @@ describe("the ACL file", () => {
       ),
     }));
     const cut = fc.tuple(value, fc.nat(200)).map(([json, length]) => JSON.stringify(json).slice(0, length));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           value.map((json) => JSON.stringify(json)),

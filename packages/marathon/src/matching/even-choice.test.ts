@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { EvenChoice } from "./even-choice.ts";
 
@@ -44,9 +44,9 @@ it("counts instances that are already running", () => {
   expect(choice.best()).toBe(b);
 });
 
-it("uses all available capacity and spreads as evenly as it allows", () => {
+it("uses all available capacity and spreads as evenly as it allows", async () => {
   const agent = fc.record({ host: fc.uuid(), rack: fc.constantFrom("a", "b", "c"), room: fc.integer({ min: 0, max: 4 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(agent, { maxLength: 8 }), fc.integer({ min: 0, max: 20 }), (agents, count) => {
       const launched = launch(agents, ["rack"], count);
       const capacityOf = (of: readonly Agent[]): number => of.reduce((sum, { room }) => sum + room, 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EditedMap } from "./edited-map.ts";
 
@@ -6,8 +6,8 @@ const ids = fc.integer({ min: 0, max: 7 }).map((n) => `/a${n}`);
 /** A number sets the key, and null deletes it. */
 const edits = fc.array(fc.tuple(ids, fc.option(fc.integer({ min: 0, max: 2 }))), { maxLength: 30 });
 
-test("reports the same changes as a full comparison of both maps", () => {
-  fc.assert(
+test("reports the same changes as a full comparison of both maps", async () => {
+  await fc.assert(
     fc.property(fc.dictionary(ids, fc.integer({ min: 0, max: 2 })), edits, (start, all) => {
       const before = new Map(Object.entries(start));
       const edited = new EditedMap(before);

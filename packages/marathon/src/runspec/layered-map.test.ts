@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LayeredMap } from "./layered-map.ts";
 
@@ -6,8 +6,8 @@ const keys = fc.integer({ min: 0, max: 200 });
 /** A number sets the key, and null deletes it. The boolean decides whether the map is replaced by a copy. */
 const edits = fc.array(fc.tuple(keys, fc.option(fc.integer({ min: 0, max: 9 })), fc.boolean()), { maxLength: 600 });
 
-test("has the same entries and order as a Map, and does not modify its source", () => {
-  fc.assert(
+test("has the same entries and order as a Map, and does not modify its source", async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(keys), edits, (start, all) => {
       const expected = new Map(start.map((key) => [key, 0]));
       let map = new LayeredMap(new Map(expected));

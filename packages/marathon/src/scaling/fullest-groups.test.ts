@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { constraintValueOfInstance } from "../matching/constraint-value.ts";
 import type { Instance } from "../model/instance.ts";
@@ -42,9 +42,9 @@ function instance(id: string, host: number, rack: number | undefined): Instance 
 
 const place = fc.tuple(fc.nat(6), fc.option(fc.nat(3), { nil: undefined }));
 
-it("selects the same instances in the same order as the reference implementation", () => {
+it("selects the same instances in the same order as the reference implementation", async () => {
   const fields = fc.subarray(["hostname", "rack", "@zone", "hostname"], { minLength: 0 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(place, { maxLength: 25 }), fields, fc.nat(26), (places, given, count) => {
       const ordered = places.map(([host, rack], i) => instance(`i${i}`, host, rack));
       expect(takeFromFullest(ordered, given, count)).toEqual(oneByOne(ordered, given, count));
@@ -53,8 +53,8 @@ it("selects the same instances in the same order as the reference implementation
   );
 });
 
-it("selects the same instances in one call as in two", () => {
-  fc.assert(
+it("selects the same instances in one call as in two", async () => {
+  await fc.assert(
     fc.property(fc.array(place, { maxLength: 25 }), fc.nat(12), fc.nat(12), (places, first, second) => {
       const ordered = places.map(([host, rack], i) => instance(`i${i}`, host, rack));
       const fields = ["hostname", "rack"];

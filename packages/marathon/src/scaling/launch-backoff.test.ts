@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { nextDelayMs } from "./launch-backoff.ts";
 
@@ -9,13 +9,13 @@ it("starts with backoffSeconds, grows by the factor, and never exceeds the maxim
   expect(nextDelayMs(app, 299_000)).toBe(300_000);
 });
 
-it("never decreases and never exceeds the maximum, for any settings", () => {
+it("never decreases and never exceeds the maximum, for any settings", async () => {
   const settings = fc.record({
     backoffSeconds: fc.integer({ min: 0, max: 1000 }),
     backoffFactor: fc.double({ min: 1, max: 10, noNaN: true }),
     maxLaunchDelaySeconds: fc.integer({ min: 0, max: 5000 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(settings, fc.integer({ min: 1, max: 40 }), (app, failures) => {
       let delayMs: number | undefined;
       for (let i = 0; i < failures; i++) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Condition } from "../model/condition.ts";
 import { counts, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
@@ -31,8 +31,8 @@ const someInstance = fc.record({
 /** Each change is an instance to set, the number of an instance to delete, or the IDs of the missing agents. */
 const changes = fc.array(fc.oneof(someInstance, fc.integer({ min: 0, max: 9 }), fc.subarray(["a", "b"])), { maxLength: 60 });
 
-test("keeps the tallies and indexes equal to a full count after any sequence of changes", () => {
-  fc.assert(
+test("keeps the tallies and indexes equal to a full count after any sequence of changes", async () => {
+  await fc.assert(
     fc.property(changes, (all) => {
       const index = new InstanceIndex();
       let missing: readonly string[] = [];

@@ -2,7 +2,7 @@ import { type Resource, type Resources, resourcesEqual, sumResources } from "@me
 import { expect, it } from "vitest";
 import { sumHeld } from "./sum-held.ts";
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const scalar = fc.record(
   {
@@ -33,8 +33,8 @@ it("sums the ports and scalars of many tasks in slices", () => {
   expect(run(lists)).toEqual({ sum: sumResources(lists), slices: 5 });
 });
 
-it("returns the same sum as sumResources", () => {
-  fc.assert(
+it("returns the same sum as sumResources", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(scalar as fc.Arbitrary<Resource>, { maxLength: 4 }), { maxLength: 8 }), (lists) => {
       expect(resourcesEqual(run(lists).sum, sumResources(lists))).toBe(true);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Ring } from "./ring.ts";
 
@@ -8,8 +8,8 @@ class Remainders extends Ring<number> {
   }
 }
 
-test("keeps the newest items in order, like a truncated list", () => {
-  fc.assert(
+test("keeps the newest items in order, like a truncated list", async () => {
+  await fc.assert(
     fc.property(fc.nat(5), fc.array(fc.oneof(fc.nat(9), fc.constant("drop odd"))), (capacity, script) => {
       const ring = new Remainders(capacity);
       let list: number[] = [];

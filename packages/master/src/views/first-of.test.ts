@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type FirstOf, firstOf } from "./first-of.ts";
 
@@ -10,9 +10,9 @@ function all<T>(first: FirstOf<T>): readonly T[] {
   }
 }
 
-it("returns the same items as a full sort", () => {
+it("returns the same items as a full sort", async () => {
   const compare = (left: number, right: number): number => left - right;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -50, max: 50 }), { maxLength: 300 }), fc.nat({ max: 40 }), (items, count) => {
       const first = firstOf(count, compare);
       for (const item of items) first.add(item);

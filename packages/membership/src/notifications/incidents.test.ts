@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   advanceIncidents,
@@ -84,10 +84,10 @@ test.each([
   expect([run(60), stored()]).toEqual([expected, []]);
 });
 
-test("with any failovers and outages, the messages about a subject alternate and end with the truth", () => {
+test("with any failovers and outages, the messages about a subject alternate and end with the truth", async () => {
   const problems = fc.subarray([warning("machineMissing"), notice("crashing", "/web"), notice("jobFailed", "dump")]);
   const phase = fc.tuple(fc.integer({ min: 1, max: 60 }), problems, fc.boolean(), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(phase, { size: "medium", maxLength: 40 }), problems, (phases, last) => {
       const { run, sent, channel, failOver } = sender();
       for (const [seconds, present, failsOver, isDown] of [...phases, [60, last, true, false]]) {

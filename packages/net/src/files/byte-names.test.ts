@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { bytesOfText, textOfBytes } from "./byte-names.ts";
 
@@ -20,10 +20,10 @@ test("distinguishes a real private-use character from the byte that it would enc
   expect(bytesOfText(literal)).toBe(bytes("\u{10FEE9}"));
 });
 
-test("every name round-trips, including through JSON and a URL", () => {
+test("every name round-trips, including through JSON and a URL", async () => {
   // Favor UTF-8 lead and continuation bytes.
   const byte = fc.oneof(fc.integer({ min: 1, max: 255 }), fc.constantFrom(0xf4, 0x8f, 0xb8, 0xbb, 0xa9, 0xc3, 0xe2, 0x80));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(byte), (name) => {
       const text = textOfBytes(bytes(...name));
       const query = new URLSearchParams({ path: JSON.parse(JSON.stringify(text)) as string }).toString();

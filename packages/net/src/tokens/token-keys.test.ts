@@ -3,7 +3,7 @@ import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { operatorToken, readOperatorToken } from "@mesolite/http-api";
 import { parseTokenKeys } from "./token-keys.ts";
@@ -112,9 +112,9 @@ test.each<[string, string | object | Buffer, RegExp]>([
   expect(known).toEqual({ ok: false, error: expect.stringMatching(message) });
 });
 
-test("any file yields either keys or an error that does not quote it", () => {
+test("any file yields either keys or an error that does not quote it", async () => {
   const start = fc.constantFrom("", "{", '{"keys":', "-----BEGIN PUBLIC KEY-----\n", "\uFEFF", "ssh-rsa ");
-  fc.assert(
+  await fc.assert(
     fc.property(start, fc.uint8Array({ maxLength: 60 }), (before, rest) => {
       const known = parseTokenKeys(Buffer.concat([Buffer.from(before), rest]));
       if (known.ok) expect(known.value.algorithms).toEqual(["HS256"]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { packState, unpackState } from "./pack-state.ts";
 
@@ -28,8 +28,8 @@ class Leaf extends Node {
 const classes = [Node, Leaf];
 const copyOf = <T extends object>(state: T): T => unpackState(packState(state, classes), classes) as T;
 
-test("restores instances with their classes and internal fields, and preserves object identity", () => {
-  fc.assert(
+test("restores instances with their classes and internal fields, and preserves object identity", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(5), fc.nat(5))), (links) => {
       const nodes = Array.from({ length: 6 }, (_, i) => (i % 2 === 0 ? new Node(`n${i}`) : new Leaf(`l${i}`)));
       for (const [from, to] of links) nodes[from]?.link(nodes[to] as Node);

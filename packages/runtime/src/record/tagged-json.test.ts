@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fromTaggedJson, toTaggedJson } from "./tagged-json.ts";
 
@@ -21,8 +21,8 @@ const data = fc.letrec((tie) => ({
   set: fc.array(leaf, { maxLength: 4 }).map((items) => new Set(items)),
 })).any;
 
-test("all plain data round-trips", () => {
-  fc.assert(
+test("all plain data round-trips", async () => {
+  await fc.assert(
     fc.property(data, (value) => {
       // Vitest's own comparison mistakes a property named "constructor" for the object's class.
       expect(isDeepStrictEqual(fromTaggedJson(toTaggedJson(value)), value)).toBe(true);

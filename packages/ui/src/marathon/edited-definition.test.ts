@@ -1,5 +1,5 @@
 /** The forms of apps, pods and jobs, from the keystrokes to the request, against changes that someone else makes meanwhile. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Change, editing, jobEditing, patching, scaling, send } from "./change.ts";
 import { appForm, type Draft, fieldsOf, type Form } from "./form-fields.ts";
@@ -249,13 +249,13 @@ describe.each<[string, Form, fc.Arbitrary<unknown>, Edit[], (body: Draft, base: 
   const independent = <One extends readonly [Edit, string]>(all: readonly One[], taken: readonly One[] = []): One[] =>
     all.filter(([edit], i) => ![...taken, ...all.slice(0, i)].some(([other]) => conflict(edit, other)));
 
-  test("has no field without a generated edit", () => {
-    const paths = fc.sample(definitions, 20).flatMap((definition) => fieldsIn(definition).map(({ path }) => path));
+  test("has no field without a generated edit", async () => {
+    const paths = (await fc.sample(definitions, 20)).flatMap((definition) => fieldsIn(definition).map(({ path }) => path));
     expect(paths.filter((path) => !edits.some(({ field }) => field === path))).toEqual([]);
   });
 
-  test("changes nothing if its fields are retyped as they were", () => {
-    fc.assert(
+  test("changes nothing if its fields are retyped as they were", async () => {
+    await fc.assert(
       fc.property(definitions, (origin) => {
         const input = fieldsIn(origin).reduce((next, { path, read }) => retyped(next, path, read(origin)), { origin, texts: [] });
         expect(definitionOf(form, input)).toEqual(origin);
@@ -265,7 +265,7 @@ describe.each<[string, Form, fc.Arbitrary<unknown>, Edit[], (body: Draft, base: 
 
   test("sends the user's changes together with those that someone else has made meanwhile, and no other", () =>
     fc.assert(
-      fc.asyncProperty(definitions, someEdits, someEdits, async (origin, wanted, more) => {
+      fc.property(definitions, someEdits, someEdits, async (origin, wanted, more) => {
         const fieldAt = (path: string) => fieldsIn(origin).find((field) => field.path === path);
         const own = independent(wanted.filter(([{ field }]) => fieldAt(field)));
         const target = withEdits(origin, own);
@@ -284,7 +284,7 @@ describe.each<[string, Form, fc.Arbitrary<unknown>, Edit[], (body: Draft, base: 
 
 test("scaling a pod changes only its count", () =>
   fc.assert(
-    fc.asyncProperty(pods.map(copyOf), fc.nat(9), async (stored, instances) => {
+    fc.property(pods.map(copyOf), fc.nat(9), async (stored, instances) => {
       expect(await bodyOf(scaling(pod, instances), stored)).toEqual({ ...stored, scaling: { kind: "fixed", instances } });
     }),
     { numRuns: 20 },
@@ -292,7 +292,7 @@ test("scaling a pod changes only its count", () =>
 
 test("a suggested change keeps the labels and constraints that were added after the suggestion", () =>
   fc.assert(
-    fc.asyncProperty(apps, awkward, async (shown, label) => {
+    fc.property(apps, awkward, async (shown, label) => {
       const [labels, constraints] = [{ ...shown.labels, added: label }, [...shown.constraints, ["new", "UNIQUE"]]];
       const patch = { mem: 100, labels: { ...shown.labels, own: "2" }, constraints: shown.constraints.slice(1) };
       const stored = copyOf({ ...shown, labels, constraints });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Window, withoutMachines, withWindow } from "./maintenance-schedule.ts";
 
@@ -16,8 +16,8 @@ const schedules = fc
 const entriesOf = (windows: readonly Window[]) =>
   windows.flatMap((window) => window.machine_ids.map((id) => ({ id, time: window.unavailability })));
 
-test("planning a window changes only the windows of the named machines", () => {
-  fc.assert(
+test("planning a window changes only the windows of the named machines", async () => {
+  await fc.assert(
     fc.property(schedules, fc.subarray(["a", "b", "new"], { minLength: 1 }), unavailability, (before, hosts, time) => {
       const hostOf = ({ id }) => id.hostname?.toLowerCase();
       const moved = hosts.map((hostname) => ({
@@ -30,8 +30,8 @@ test("planning a window changes only the windows of the named machines", () => {
   );
 });
 
-test("removing a machine keeps all others, and leaves no empty window", () => {
-  fc.assert(
+test("removing a machine keeps all others, and leaves no empty window", async () => {
+  await fc.assert(
     fc.property(schedules, fc.constantFrom(...machines), (before, removed) => {
       const after = withoutMachines(before, (id) => id === removed);
       expect(entriesOf(after)).toEqual(entriesOf(before).filter(({ id }) => id !== removed));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { roleCalls, type RoleShare } from "./role-calls.ts";
 
@@ -13,8 +13,8 @@ const valuesOf = ({ weight, guarantee, limit }: RoleShare) => [
 ];
 const plain = (wire: object) => Object.fromEntries(Object.entries(wire).map(([kind, { value }]) => [kind, value]));
 
-test("the form of a role changes the edited values, and keeps what someone else has set meanwhile", () => {
-  fc.assert(
+test("the form of a role changes the edited values, and keeps what someone else has set meanwhile", async () => {
+  await fc.assert(
     fc.property(shares, shares, shares, (base, edited, latest) => {
       const stored: RoleShare = { ...latest };
       for (const { update_weights, update_quota } of roleCalls("web", base, edited, latest, false)) {

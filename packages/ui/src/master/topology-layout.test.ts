@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { applyLine, newCluster } from "./cluster/cluster.ts";
 import { gridOf, hit, layOut } from "./topology-layout.ts";
@@ -18,8 +18,8 @@ function clusterOf(agents: number, tasksEach: number) {
   return cluster;
 }
 
-test("lays out tiles without overlap for any number of agents, and fits large clusters on one screen", () => {
-  fc.assert(
+test("lays out tiles without overlap for any number of agents, and fits large clusters on one screen", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 20_000 }), fc.integer({ min: 300, max: 1_300 }), (agents, width) => {
       const grid = gridOf(agents, width);
       expect(grid.columns * (grid.tileWidth + grid.gap) - grid.gap).toBeLessThanOrEqual(width + 0.001);

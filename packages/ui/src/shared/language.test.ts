@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { numberText } from "./language.ts";
 
 const hundredths = fc.integer({ min: -10_000_000, max: 1_000_000_000_000 }).map((amount) => amount / 100);
 
-test("formats numbers as the browser does", () => {
-  fc.assert(
+test("formats numbers as the browser does", async () => {
+  await fc.assert(
     fc.property(hundredths, (value) => {
       expect(numberText(value)).toBe(value.toLocaleString("en", { maximumFractionDigits: 2 }));
     }),

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { appendText, lineText, linesWith, noText } from "./log-text.ts";
 
 const linesOf = (log: typeof noText): string[] => [...log.blocks.flatMap(({ lines }) => lines.map(lineText)), log.rest];
 
-test("produces the same lines however a log is split into chunks", () => {
+test("produces the same lines however a log is split into chunks", async () => {
   const line = fc.string({ unit: fc.constantFrom("a", "b", " ") });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 600 }), fc.array(fc.nat(2_000)), (lines, cuts) => {
       const text = lines.join("\n");
       const at = [0, ...cuts.map((cut) => cut % (text.length + 1)).sort((a, b) => a - b), text.length];

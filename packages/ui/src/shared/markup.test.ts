@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ReactNode, createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
@@ -40,8 +40,8 @@ function Titled({ title, children }: { title: string; children?: ReactNode }): R
   return createElement("span", { title }, children);
 }
 
-test("renders the same HTML as React for any text", () => {
-  fc.assert(
+test("renders the same HTML as React for any text", async () => {
+  await fc.assert(
     fc.property(node, (drawn) => {
       expect(markup(drawn)).toBe(renderToStaticMarkup(drawn));
     }),

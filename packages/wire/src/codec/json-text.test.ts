@@ -19,8 +19,8 @@ describe("numbers in JSON", () => {
     expect(jsonDouble(value)).toBe(text);
   });
 
-  it("every double round-trips and is formatted as a double", () => {
-    fc.assert(
+  it("every double round-trips and is formatted as a double", async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         expect(JSON.parse(jsonDouble(value))).toBe(value);
         expect(jsonDouble(value)).toMatch(/[.e]/);

@@ -39,13 +39,13 @@ describe("an encoded message", () => {
 });
 
 describe("messages from a stream", () => {
-  it("are the same however the stream is split", () => {
+  it("are the same however the stream is split", async () => {
     const message = fc.record({
       name: fc.constantFrom("mesos.internal.PingSlaveMessage", "mesos.scheduler.Call"),
       id: fc.string({ minLength: 1, maxLength: 12 }),
       body: fc.uint8Array({ maxLength: 200 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(message, { minLength: 1, maxLength: 5 }), fc.array(fc.nat(), { maxLength: 30 }), (sent, places) => {
         const stream = sent.flatMap(({ name, id, body }) => [...encodeMessage({ from, to: { ...to, id }, name, body })]);
         const parser = new MessageParser();
@@ -74,9 +74,9 @@ describe("messages from a stream", () => {
     expect(decodeUtf8(messages[0]?.body ?? new Uint8Array())).toBe("ABC");
   });
 
-  it("have the same body however many chunks it comes in", () => {
+  it("have the same body however many chunks it comes in", async () => {
     const chunks = fc.array(fc.uint8Array({ minLength: 1, maxLength: 30 }), { minLength: 1, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(chunks, fc.integer({ min: 1, max: 50 }), (parts, step) => {
         const body = parts.flatMap((part) => [...encodeUtf8(`${part.length.toString(16)}\r\n`), ...part, 13, 10]);
         const stream = Uint8Array.from([

@@ -17,8 +17,8 @@ const decodeText = (text: string, max?: number): ReturnType<RecordDecoder["push"
   new RecordDecoder(max).push(encodeUtf8(text));
 
 describe("RecordIO", () => {
-  it("finds the same records however the stream is split", () => {
-    fc.assert(
+  it("finds the same records however the stream is split", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 })), fc.array(fc.nat(), { maxLength: 20 }), (records, places) => {
         const decoder = new RecordDecoder();
         const batches = cut(join(records.map(encodeRecord)), places).map((piece) => decoder.push(piece));

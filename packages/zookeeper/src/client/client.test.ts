@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseZooKeeperAddress } from "./address.ts";
 import { Chroot, pathFault } from "./path.ts";
@@ -35,8 +35,8 @@ describe("paths", () => {
   const part = fc.stringMatching(/^[a-z-]{1,8}$/);
   const path = fc.array(part).map((parts) => `/${parts.join("/")}`);
 
-  test("paths round-trip through a chroot", () => {
-    fc.assert(
+  test("paths round-trip through a chroot", async () => {
+    await fc.assert(
       fc.property(path, path, (root, inside) => {
         const chroot = new Chroot(root);
         const outside = chroot.toServer(inside);

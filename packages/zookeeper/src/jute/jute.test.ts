@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { FrameSplitter, type Frame } from "./frame-splitter.ts";
 import { JuteError, JuteReader } from "./reader.ts";
@@ -16,8 +16,8 @@ const value = fc.oneof(
 );
 
 describe("jute", () => {
-  test("any sequence of values round-trips", () => {
-    fc.assert(
+  test("any sequence of values round-trips", async () => {
+    await fc.assert(
       fc.property(fc.array(value, { maxLength: 20 }), (values) => {
         const writer = new JuteWriter(1);
         for (const item of values) {
@@ -48,9 +48,9 @@ describe("jute", () => {
     expect([nulls.text(), nulls.buffer(), nulls.list(() => 1)]).toEqual(["", new Uint8Array(0), []]);
   });
 
-  test("arbitrary bytes yield values or a JuteError, and are never read past the end", () => {
+  test("arbitrary bytes yield values or a JuteError, and are never read past the end", async () => {
     const reads = fc.array(fc.constantFrom("int", "long", "bool", "text", "buffer", "list"), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), reads, (bytes, kinds) => {
         const reader = new JuteReader(bytes);
         try {
@@ -74,10 +74,10 @@ describe("frames", () => {
     return Buffer.concat([length, body]);
   };
 
-  test("yields the same frames however the stream is split, and keeps the first 16 bytes of oversized ones", () => {
+  test("yields the same frames however the stream is split, and keeps the first 16 bytes of oversized ones", async () => {
     const limit = 30;
     const bodies = fc.array(fc.uint8Array({ maxLength: 60 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, fc.array(fc.integer({ min: 1, max: 25 }), { minLength: 1 }), (all, cuts) => {
         const stream = Buffer.concat(all.map(framed));
         const splitter = new FrameSplitter(limit);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ZooKeeperError } from "../errors.ts";
 import { JuteReader } from "../jute/reader.ts";
@@ -85,8 +85,8 @@ function answerOf(operation: Operation, frame: Buffer) {
 }
 
 describe("requests", () => {
-  test("a server decodes the encoded operation with its stamped xid", () => {
-    fc.assert(
+  test("a server decodes the encoded operation with its stamped xid", async () => {
+    await fc.assert(
       fc.property(operation, fc.integer({ min: 1, max: 2 ** 31 - 1 }), (wanted, xid) => {
         const frame = encodeRequest(wanted);
         stampXid(frame, xid);
@@ -119,8 +119,8 @@ describe("requests", () => {
 });
 
 describe("replies", () => {
-  test("decodes every response that a server can encode", () => {
-    fc.assert(
+  test("decodes every response that a server can encode", async () => {
+    await fc.assert(
       fc.property(reply, (wanted) => {
         const { header, answer } = answerOf(operationFor(wanted), encodeReply(3, 77n, wanted));
         expect(header).toEqual({ xid: 3, zxid: 77n, err: 0 });

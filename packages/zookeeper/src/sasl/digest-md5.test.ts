@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { answerChallenge } from "./digest-md5.ts";
 
@@ -39,14 +39,14 @@ test.each([
   });
 });
 
-test("handles any challenge without revealing the password", () => {
+test("handles any challenge without revealing the password", async () => {
   const any = fc.string({ unit: "binary" });
   const directives = fc.constantFrom("realm=", "nonce=", "qop=", "charset=utf-8", "algorithm=md5-sess", '"', "\\", ",", "=", "x");
   const challenge = fc.oneof(
     any,
     fc.array(directives).map((parts) => parts.join("")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(challenge, (asked) => {
       const answer = answerChallenge(asked, { user: "u", password: "the password" }, "c");
       expect(answer.ok ? text(answer.value.token) : answer.error).not.toContain("the password");

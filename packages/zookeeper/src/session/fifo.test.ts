@@ -1,17 +1,17 @@
 import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Fifo } from "./fifo.ts";
 
-test("behaves like an array that is pushed to and shifted from", () => {
+test("behaves like an array that is pushed to and shifted from", async () => {
   const action = fc.oneof(
     { weight: 3, arbitrary: fc.constant("push") },
     { weight: 3, arbitrary: fc.constant("shift") },
     fc.constantFrom("takeAll", "takeWhere"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 200 }), (actions) => {
       const fifo = new Fifo<number>();
       let model: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Operation } from "../protocol/operation.ts";
 import { decodePacket } from "../testing/decode-request.ts";
@@ -192,8 +192,8 @@ class World {
   }
 }
 
-test("every request has one outcome, and the risk is never reported late", () => {
-  fc.assert(
+test("every request has one outcome, and the risk is never reported late", async () => {
+  await fc.assert(
     fc.property(fc.array(move, { maxLength: 80 }), (moves) => {
       const world = new World();
       world.start();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { bytesPerMbit, guarantees, hostGuarantee, type Sharer } from "./guarantees.ts";
 
@@ -30,12 +30,12 @@ test.each([
   expect(mbits(...sharers)).toEqual(expected);
 });
 
-test("the guarantees never add up to more than the link's capacity", () => {
+test("the guarantees never add up to more than the link's capacity", async () => {
   const sharer = fc.record({
     cpus: fc.double({ min: 0, max: 64, noNaN: true }),
     mbits: fc.option(fc.integer({ min: 0, max: 2000 }), { nil: undefined }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(sharer, { maxLength: 20 }), (drawn) => {
       const promised = guarantees(
         link,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Demand, divide, updateDemands } from "./receiving.ts";
 
@@ -110,9 +110,9 @@ test("subtracts the host's own traffic, but leaves at least half of the link to 
 const amount = fc.double({ min: 0, max: 200, noNaN: true });
 const share = fc.double({ min: 0.01, max: 100, noNaN: true });
 
-test("divide never exceeds capacity or demand, and gives each party its fair share or its demand", () => {
+test("divide never exceeds capacity or demand, and gives each party its fair share or its demand", async () => {
   const all = fc.array(fc.record({ share, wants: fc.oneof(amount, fc.constant(Infinity)) }), { minLength: 1, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(all, fc.double({ min: 1, max: 1000, noNaN: true }), (ones, capacity) => {
       const parts = divide(capacity, ones);
       const total = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
@@ -128,13 +128,13 @@ test("divide never exceeds capacity or demand, and gives each party its fair sha
   );
 });
 
-test("each task gets at least 80% of its fair share or its demand, whatever other tasks do", () => {
+test("each task gets at least 80% of its fair share or its demand, whatever other tasks do", async () => {
   const task = fc.record({
     weight: fc.integer({ min: 1, max: 16 }),
     wants: fc.oneof(fc.double({ min: 0.5, max: 100, noNaN: true }), fc.constant(Infinity)),
     connections: fc.integer({ min: 1, max: 64 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(task, { minLength: 1, maxLength: 6 }), (drawn) => {
       const weights = drawn.reduce((sum, one) => sum + one.weight, 0);
       const tasks = drawn.map((one) => ({ ...one, share: (100 * one.weight) / weights }));

@@ -158,8 +158,8 @@ test("an in-order exchange accepts the correct secret and rejects a wrong one", 
 
 const anyOrder = fc.array(fc.oneof({ weight: 3, arbitrary: fc.constantFrom(0, 1) }, fc.nat(7)), { maxLength: 12 });
 
-test("never accepts a wrong secret, whatever the message order", () => {
-  fc.assert(
+test("never accepts a wrong secret, whatever the message order", async () => {
+  await fc.assert(
     fc.property(anyOrder, fc.string(), (order, secret) => {
       fc.pre(secret !== credential.secret);
       const { session, authenticatee } = exchange(secret, order);
@@ -185,8 +185,8 @@ const anyMessage: fc.Arbitrary<AuthenticateeMessage> = fc.oneof(
   }),
 );
 
-test("never accepts arbitrary messages as proof", () => {
-  fc.assert(
+test("never accepts arbitrary messages as proof", async () => {
+  await fc.assert(
     fc.property(fc.array(anyMessage), (messages) => {
       let { session } = openSession(challenge);
       for (const message of messages) ({ session } = stepSession(session, message, secrets));

@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { defaultConfig } from "../../config.ts";
 import type { App } from "./app.ts";
@@ -13,8 +13,8 @@ function app(ports: number[]): App {
   return read.value;
 }
 
-it("assigns an unused port of the range to each port 0, and keeps the other ports", () => {
-  fc.assert(
+it("assigns an unused port of the range to each port 0, and keeps the other ports", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 6 }),
       fc.uniqueArray(fc.integer({ min: 100, max: 119 }), { maxLength: 12 }),

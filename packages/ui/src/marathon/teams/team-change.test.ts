@@ -1,5 +1,5 @@
 import { type Team, teamPolicySchema } from "@mesolite/api";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { teamChange } from "./team-change.ts";
 
@@ -28,8 +28,8 @@ function teamOf(byPath: object): Team {
   return team as Team;
 }
 
-test("the form of a team changes the edited values, and keeps what someone else has set meanwhile", () => {
-  fc.assert(
+test("the form of a team changes the edited values, and keeps what someone else has set meanwhile", async () => {
+  await fc.assert(
     fc.property(flat, edits, edits, (base, typed, more) => {
       const own = Object.fromEntries(
         Object.entries(typed).filter(([path, value]) => JSON.stringify(value) !== JSON.stringify(base[path])),
