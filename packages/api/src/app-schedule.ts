@@ -1,4 +1,4 @@
-import { boolean, enumOf, integer, object, string, union } from "./schema.ts";
+import { array, boolean, enumOf, integer, object, string, union } from "./schema.ts";
 
 const cron = string("A cron expression: minute, hour, day of month, month and day of week.");
 
@@ -6,12 +6,17 @@ export const appSchedule = union(
   [
     cron,
     object({
-      cron,
+      cron: union([cron, array(cron).max(10)], "One or several cron expressions. With `[]`, the job runs only on request."),
       timezone: string("The IANA time zone of `cron`, such as `Europe/Berlin`.").optional("`UTC`"),
       concurrencyPolicy: enumOf(["ALLOW", "FORBID"], "With `FORBID`, a run is skipped while another one is active.").optional(
         "`FORBID`",
       ),
       timeLimitSeconds: integer("How long a run may take before it is stopped.").min(1).max(31_536_000).optional("no limit"),
+      startingDeadlineSeconds: integer("How late a run may still start, for example after an outage.")
+        .min(1)
+        .max(31_536_000)
+        .optional("900"),
+      manualRuns: boolean("Whether a user may start a run, with the app's own command or with another one.").optional("`true`"),
       enabled: boolean("Whether the schedule starts runs.").optional("`true`"),
     }),
   ],

@@ -1,5 +1,6 @@
-/** Combines the YAML documents of a project to one tree: interpolation, `include`, `extends` and overrides, in that order. */
+/** Combines the YAML documents of a project to one tree: interpolation, `include`, `extends`, overrides and derived services, in that order. */
 import { dirname, join, normalize } from "node:path";
+import { withDerivedServices } from "./derived-services.ts";
 import { interpolateTree } from "./interpolate.ts";
 import { mergeNodes } from "./merge-nodes.ts";
 import { field, itemsOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
@@ -13,7 +14,7 @@ const maxDepth = 20;
 const tooDeep = `forms a cycle, or has more than ${maxDepth} levels`;
 
 /** An included file contributes only these keys, so it cannot rename the project. */
-const includedKeys = new Set(["services", "networks", "volumes", "secrets", "configs", "models"]);
+const includedKeys = new Set(["services", "jobs", "networks", "volumes", "secrets", "configs", "models"]);
 
 /** @throws InvalidValue */
 export function combineDocuments(all: readonly MapNode[], outermost: Scope, readFile: ReadFile, problems: Problems): Node {
@@ -30,7 +31,8 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
         const tree = interpolateTree(document, scope, problems);
         // The including file overrides the included ones, and an earlier included file overrides a later one.
         const parts = itemsOf(field(tree, "include")).map((item) => included(item, scope, depth));
-        return withExtends([...parts.toReversed(), tree].reduce(merge), scope);
+        const merged = [...parts.toReversed(), tree].reduce(merge);
+        return withExtends(withExtends(merged, "services", scope), "jobs", scope);
       })
       .reduce(merge);
   }
@@ -64,7 +66,7 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
     for (const child of children) spendOnCopy(use, child);
   }
 
-  function withExtends(root: Node, { variables }: Scope): Node {
+  function withExtends(root: Node, section: "services" | "jobs", { variables }: Scope): Node {
     const files = new Map<string, Node>();
     function treeAt(node: Node): Node {
       const path = pathOf(node);
@@ -79,19 +81,19 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
       if (depth === maxDepth) throw new InvalidValue(reference, tooDeep);
       const other = reference.kind === "map" ? optionalField(reference, "file", treeAt) : undefined;
       const name = textOf(reference.kind === "map" ? requiredField(reference, "service") : reference);
-      const base = field(field(other ?? tree, "services"), name);
-      if (!base) throw new InvalidValue(reference, `${(other ?? reference).file} has no service "${name}"`);
+      const base = field(field(other ?? tree, section), name);
+      if (!base) throw new InvalidValue(reference, `${(other ?? reference).file} has no ${section.slice(0, -1)} "${name}"`);
       spendOnCopy(reference, base);
       const own = { ...service, entries: new Map([...service.entries].filter(([key]) => key !== "extends")) };
       const { file, line, path } = service;
       return { ...mergeNodes(extended(base, other ?? tree, depth + 1), own, budget, []), file, line, path };
     }
-    const services = field(root, "services");
+    const services = field(root, section);
     if (root.kind !== "map" || services?.kind !== "map") return root;
     budget.spend(services, 0, services.entries.size);
     const entries = new Map([...services.entries].map(([key, service]) => [key, extended(service, root, 0)]));
-    return { ...root, entries: new Map(root.entries).set("services", { ...services, entries }) };
+    return { ...root, entries: new Map(root.entries).set(section, { ...services, entries }) };
   }
 
-  return combine(all, outermost, 0);
+  return withDerivedServices(combine(all, outermost, 0), problems);
 }

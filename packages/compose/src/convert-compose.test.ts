@@ -240,14 +240,9 @@ describe("reuse within and between files", () => {
 
 describe("problems", () => {
   test.each([
-    [web("logging: { driver: x }"), "line 4: warning: services.web.logging: ignored: the output is not sent to x"],
     [web("gpus: all"), "line 4: warning: services.web.gpus: the cluster chooses the GPUs, and each instance gets 1"],
     [web("extra_hosts: ['a:host-gateway']"), "line 4: warning: services.web.extra_hosts: host-gateway is the machine"],
     [web("security_opt: [seccomp=a.json]"), "line 4: error: services.web.security_opt: a seccomp profile is read on the agent"],
-    [
-      web("deploy:\n  resources:\n    limits:\n      pids: -1"),
-      "line 7: warning: services.web.deploy.resources.limits.pids: ignored",
-    ],
     [web("command: [$NONE]"), "line 4: warning: services.web.command: the variable NONE is not set"],
     [web("", "networks: { a: {} }"), "line 5: warning: networks: ignored without the cluster network"],
     ["services:\n  web:", 'line 2: error: services.web: "image" is missing'],
@@ -298,7 +293,7 @@ describe("problems", () => {
   });
 
   test("one run reports every problem, in the order of the lines", () => {
-    const { problems } = converted(web("ports: [a]\nstorage_opt: {}\nscale: many", "  db: { tty: true }"));
+    const { problems } = converted(web("ports: [a]\nextra_hosts: [a=host-gateway]\nscale: many", "  db: { tty: true }"));
     expect(problems.map((problem) => /line \d+: \w+/.exec(problem)?.[0])).toEqual([
       "line 4: error",
       "line 5: warning",

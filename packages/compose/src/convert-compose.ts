@@ -10,7 +10,6 @@ import {
   booleanOf,
   entriesOf,
   field,
-  ignoredText,
   isMapping,
   jsonOf,
   needsNetworkText,
@@ -25,12 +24,13 @@ import { projectRoutesOf, type ServiceRoutes } from "./project-routes.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { withLabelRoutes } from "./published-ports.ts";
 import { mentionedHosts, type References } from "./references.ts";
-import { beforeKillOf, commandOf, environmentOf, type Label, labelsOf, scaleOf } from "./service-fields.ts";
+import { beforeKillOf, commandOf, environmentOf, gpuVariablesOf, type Label, labelsOf, scaleOf } from "./service-fields.ts";
 import { type ServiceImage, serviceImageOf } from "./service-image.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { lifecycleOf } from "./service-lifecycle.ts";
 import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
 import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-networks.ts";
+import { placementOf } from "./service-placement.ts";
 import { servicePortsOf } from "./service-ports.ts";
 import { sidecarFieldsOf } from "./service-sidecar.ts";
 import type { LabelRoutes } from "./traefik-routes.ts";
@@ -158,11 +158,10 @@ function inactiveAppsOf({ id, root, services, cluster }: Project): Fields[] {
 function checkTopLevel({ root, services, problems }: Project): void {
   if (!field(root, "services"))
     return problems.error(root, '"services" is missing. In a file of the Compose format 1, indent the services under that key');
-  for (const [key, node] of entriesOf(root)) {
-    if (key === "models") problems.warn(node, ignoredText);
-    else if (!["version", "name", "include", "services", "networks", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
-      problems.error(node, "not a top-level key of a Compose file; check its spelling and indentation");
-  }
+  // A service that uses one of the `models` is refused.
+  const keys = ["version", "name", "include", "services", "networks", "volumes", "secrets", "configs", "models", "x-mesolite"];
+  for (const [key, node] of entriesOf(root))
+    if (!keys.includes(key)) problems.error(node, "not a top-level key of a Compose file; check its spelling and indentation");
   // An empty group would remove all apps of the project.
   if (services.size === 0)
     problems.error(field(root, "services") ?? root, "no service is active; define one, or select a profile with --profile");
@@ -206,8 +205,9 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const app = {
     id,
     ...scale,
+    ...read(placementOf),
     args: unlessEmpty(args),
-    env: unlessEmpty(Object.fromEntries(env)),
+    env: unlessEmpty({ ...Object.fromEntries(env), ...read(gpuVariablesOf) }),
     secrets: unlessEmpty(mounts?.secrets ?? {}),
     networks: [{ mode: mode === "host" ? "host" : "container/bridge" }],
     container: { type: "DOCKER", docker, volumes: unlessEmpty(mounts?.volumes ?? []) },
@@ -267,7 +267,7 @@ function appOf(
   if (mode === "host" || mode === "none") {
     const reason = mode === "host" ? "uses the network of its agent" : "has no network";
     if (published) problems.warn(published, `ignored, because the service ${reason}`);
-    return merged(merged(app, mode === "host" ? hostNetworkFields : { container: { portMappings: [] } }), extension);
+    return merged(merged(app, mode === "host" ? hostNetworkFields(app) : { container: { portMappings: [] } }), extension);
   }
   const appId = String(draft.app["id"]);
   const onNetwork = networks && {
@@ -307,11 +307,13 @@ function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problem
 }
 
 /** The ports of such a service are fixed, so an agent can run only one instance, also during an update. */
-const hostNetworkFields: Fields = {
-  portDefinitions: [],
-  constraints: [["hostname", "UNIQUE"]],
-  upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
-};
+function hostNetworkFields({ constraints = [] }: Fields): Fields {
+  return {
+    portDefinitions: [],
+    constraints: [constraints, [["hostname", "UNIQUE"]]].flat(),
+    upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+  };
+}
 
 function referencesTo(draft: Draft, drafts: readonly Draft[]): References {
   const host = draft.name.toLowerCase();

@@ -29,7 +29,12 @@ export function mergeNodes(base: Node | undefined, override: Node, budget: Expan
     for (const [name, value] of second.entries)
       entries.set(
         name,
-        mergeNodes(entries.get(name), value, budget, keys ? [...keys, name] : second.path === "services" ? [] : undefined),
+        mergeNodes(
+          entries.get(name),
+          value,
+          budget,
+          keys ? [...keys, name] : ["services", "jobs"].includes(second.path) ? [] : undefined,
+        ),
       );
     return { ...first, entries };
   }

@@ -142,11 +142,16 @@ export function isMapping(json: unknown): json is Readonly<Record<string, unknow
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
-export const ignoredText = "not supported, and ignored";
 export const needsNetworkText = "ignored without the cluster network";
 
-/** Warns about each key of a mapping that is neither supported nor an extension. */
+/** No release has applied a key that is refused, so its removal leaves a deployed service as it is. */
+export function refusalText(reason = "not supported"): string {
+  return `${reason}. Remove it, which changes nothing in a deployed service`;
+}
+
+/** Refuses each key of a mapping that is neither supported nor an extension. */
 export function warnOfOtherKeys(node: Node | undefined, supported: readonly string[], problems: Problems): void {
   for (const [key, value] of entriesOf(node))
-    if (!supported.includes(key) && (!key.startsWith("x-") || key === "x-mesolite")) problems.warn(value, ignoredText);
+    if (value.kind !== "null" && !supported.includes(key) && (!key.startsWith("x-") || key === "x-mesolite"))
+      problems.error(value, refusalText());
 }

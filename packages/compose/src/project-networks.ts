@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { networkIdOf, teamNetworkName } from "@mesolite/base";
 import { idSegmentOf, type Project } from "./load-project.ts";
-import { booleanOf, entriesOf, field, ignoredText, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, entriesOf, field, optionalField, refusalText, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 
 export interface ProjectNetwork {
@@ -14,8 +14,8 @@ export interface ProjectNetwork {
 export function projectNetworksOf(project: Project): ReadonlyMap<string, ProjectNetwork> {
   const { root, problems } = project;
   const networks = new Map([["default", privateNetwork("default", project)]]);
-  for (const [key, node] of problems.tolerate(() => entriesOf(field(root, "networks"))) ?? [])
-    networks.set(key, problems.tolerate(() => declaredNetwork(key, node, project)) ?? privateNetwork(key, project));
+  for (const [key, node] of problems.attempt(() => entriesOf(field(root, "networks"))) ?? [])
+    networks.set(key, problems.attempt(() => declaredNetwork(key, node, project)) ?? privateNetwork(key, project));
   return networks;
 }
 
@@ -31,13 +31,16 @@ function segmentOf(name: string): string {
 function declaredNetwork(key: string, node: Node, project: Project): ProjectNetwork {
   const { problems } = project;
   const read = <T>(name: string, convert: (value: Node) => T): T | undefined =>
-    problems.tolerate(() => optionalField(node, name, convert));
-  warnOfOtherKeys(node, ["name", "external", "internal", "driver", "attachable", "ipam"], problems);
-  read("ipam", (ipam) => problems.warn(ipam, `${ignoredText}; the cluster assigns the addresses`));
-  read("driver", (driver) => {
-    if (!["bridge", "overlay"].includes(textOf(driver)))
-      problems.warn(driver, `${ignoredText}; every network is part of the cluster network`);
-  });
+    problems.attempt(() => optionalField(node, name, convert));
+  const keys = ["name", "external", "internal", "driver", "attachable", "ipam", "labels", "enable_ipv4", "enable_ipv6"];
+  warnOfOtherKeys(node, keys, problems);
+  const refuse = (name: string, isUnsupported: (value: Node) => boolean, reason: string): void =>
+    read(name, (value) => void (isUnsupported(value) && problems.error(value, refusalText(`not supported; ${reason}`))));
+  const isDefault = ([name, value]: readonly [string, Node]): boolean => name === "driver" && textOf(value) === "default";
+  refuse("ipam", (ipam) => !entriesOf(ipam).every(isDefault), "the cluster assigns the addresses");
+  refuse("driver", (driver) => !["bridge", "overlay"].includes(textOf(driver)), "every network is part of the cluster network");
+  refuse("enable_ipv4", (value) => !booleanOf(value), "the cluster network has only IPv4");
+  refuse("enable_ipv6", booleanOf, "the cluster network has only IPv4");
   // `external: { name: NAME }` is the syntax of the Compose format 2.
   const externalName = read("external", (value) =>
     value.kind === "map" ? (optionalField(value, "name", textOf) ?? key) : booleanOf(value) ? key : undefined,

@@ -10,6 +10,7 @@ import {
   jsonOf,
   mibOf,
   optionalField,
+  refusalText,
   requiredField,
   textOf,
   warnOfOtherKeys,
@@ -191,7 +192,7 @@ function shortSyntax(node: Node, { problems }: Project): Mount {
   const [source = "", target = "", optionText] = parts.length === 1 ? ["", ...parts] : parts;
   const options = optionText?.split(",") ?? [];
   for (const option of options)
-    if (!silentOptions.includes(option)) problems.warn(node, `the option "${option}" is not supported, and ignored`);
+    if (!silentOptions.includes(option)) problems.error(node, refusalText(`the option "${option}" is not supported`));
   return {
     node,
     type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume",
@@ -210,7 +211,7 @@ function longSyntax(node: Node, { problems }: Project): Mount {
   );
   warnOfOtherKeys(field(node, "x-mesolite"), ["backup"], problems);
   warnOfOtherKeys(field(node, "bind"), ["create_host_path", "selinux"], problems);
-  warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy"], problems);
+  warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy", "labels"], problems);
   warnOfOtherKeys(field(node, "tmpfs"), ["size", "mode"], problems);
   const subpath = optionalField(field(node, "volume"), "subpath", textOf);
   if (subpath?.split("/").includes("..")) throw new InvalidValue(node, 'subpath must not contain ".."');
@@ -236,14 +237,13 @@ function longSyntax(node: Node, { problems }: Project): Mount {
   };
 }
 
-function fileMount(node: Node, type: "secrets" | "configs", { problems, localFiles, statSecret }: Project): Mount {
+function fileMount(node: Node, type: "secrets" | "configs", { problems }: Project): Mount {
   const options = node.kind === "map" ? node : undefined;
-  const withAccess = (type === "configs" ? localFiles : statSecret) ? options : undefined;
   const accessKeys = ["mode", "uid", "gid", ...(type === "secrets" ? ["x-mesolite"] : [])];
-  warnOfOtherKeys(options, ["source", "target", ...(withAccess ? accessKeys : [])], problems);
+  warnOfOtherKeys(options, ["source", "target", ...accessKeys], problems);
   const { source, target } = placeOfFile(node, type);
-  const [uid, gid] = ["uid", "gid"].map((key) => optionalField(withAccess, key, countOf));
-  return { node, type, source, target, isReadOnly: true, access: { mode: optionalField(withAccess, "mode", modeOf), uid, gid } };
+  const [uid, gid] = ["uid", "gid"].map((key) => optionalField(options, key, countOf));
+  return { node, type, source, target, isReadOnly: true, access: { mode: optionalField(options, "mode", modeOf), uid, gid } };
 }
 
 /** Reads an entry of a service's `secrets` or `configs`. */

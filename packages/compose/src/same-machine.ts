@@ -5,7 +5,9 @@
 import { appSegmentOf, type Project } from "./load-project.ts";
 import { field, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
+import { Problems } from "./problems.ts";
 import type { Mount } from "./read-mounts.ts";
+import { placementOf } from "./service-placement.ts";
 
 export const sameMachineVolume = { containerPath: "/.same-machine", named: { name: "same-machine" }, mode: "RO" } as const;
 
@@ -23,7 +25,10 @@ export function appsOnSameMachine(mounts: ReadonlyMap<string, readonly Mount[]>,
 function placesItself(service: Node): boolean {
   const mode = field(field(service, "deploy"), "mode");
   const isGlobal = mode?.kind === "scalar" && textOf(mode) === "global";
-  return isGlobal || ["constraints", "spread", "onEveryAgent"].some((key) => field(field(service, "x-mesolite"), key));
+  const isPlaced = Object.keys(new Problems().attempt(() => placementOf(service, new Problems())) ?? {}).length > 0;
+  return (
+    isGlobal || isPlaced || ["constraints", "spread", "onEveryAgent"].some((key) => field(field(service, "x-mesolite"), key))
+  );
 }
 
 /** A project that was deployed without the volume may have data on several machines. */

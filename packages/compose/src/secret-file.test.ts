@@ -42,7 +42,7 @@ test("only the Compose file changes a deployed mode", () => {
 });
 
 test("a secret that 0.4.0 deployed stays readable until the project asks", () => {
-  const { app } = convert({ mode: "0400" }, undefined);
+  const { app } = convert({}, undefined);
   expect(convert({ mode: "0400" }, ofAnn, app)).toEqual({ app, problems: expect.stringContaining("applyMode") });
   expect(convert({ "x-mesolite": { applyMode: true } }, ofAnn, app)).toMatchObject({ file: ofAnn, problems: "" });
 });

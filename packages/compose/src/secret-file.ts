@@ -19,7 +19,7 @@ export function secretFileOf(
   project: Project,
 ): AppVolume["secretFile"] {
   const { statSecret, cluster, problems, workingDirectory } = project;
-  if (!statSecret) return undefined;
+  if (!statSecret) return givenAccessOf(access);
   const extension = node.kind === "map" ? field(node, "x-mesolite") : undefined;
   warnOfOtherKeys(extension, ["applyMode"], problems);
   const local = optionalField(declaration, "file", (file) => statSecret(resolve(workingDirectory, pathOf(file))));
@@ -40,6 +40,12 @@ export function secretFileOf(
   if (local && access.mode === undefined && isPrivate(local.mode) !== isPrivate(mode))
     problems.warn(node, `${target} keeps its deployed mode 0${mode.toString(8)}. To change it, set "mode" beside "source"`);
   return { mode: mode & 0o777, uid, gid, followsUser: base.followsUser === true && access.uid === undefined };
+}
+
+/** Returns undefined unless the entry of the service sets a mode or an owner. */
+export function givenAccessOf({ mode, uid, gid }: Mount["access"] = {}): AppVolume["secretFile"] {
+  if ((mode ?? uid ?? gid) === undefined) return undefined;
+  return { mode: (mode ?? readableByAll.mode) & 0o777, uid: uid ?? 0, gid: gid ?? 0, followsUser: uid === undefined };
 }
 
 function isPrivate(mode: number): boolean {

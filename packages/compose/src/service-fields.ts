@@ -9,7 +9,6 @@ import {
   countOf,
   entriesOf,
   field,
-  ignoredText,
   itemsOf,
   mibOf,
   numberOf,
@@ -22,6 +21,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, Problems } from "./problems.ts";
+import { microsecondsOf } from "./service-keys.ts";
 import { noting } from "./interpolate.ts";
 
 export interface ServiceCommand {
@@ -135,11 +135,29 @@ export function beforeKillOf(service: Node, problems: Problems): object | undefi
 
 /** Returns the CPUs that `cpu_quota` allows. */
 function quotaOf(service: Node): number | undefined {
-  const microseconds = (key: string): number => {
-    const text = optionalField(service, key, textOf) ?? "";
-    return Number.parseFloat(text) * (text.endsWith("ms") ? 1e3 : /\ds$/.test(text) ? 1e6 : 1);
-  };
+  const microseconds = (key: string): number => optionalField(service, key, microsecondsOf) ?? 0;
   return microseconds("cpu_quota") > 0 ? microseconds("cpu_quota") / (microseconds("cpu_period") || 100_000) : undefined;
+}
+
+function gpuRequestsOf(service: Node): readonly Node[] {
+  const reserved = ["deploy", "resources", "reservations", "devices"].reduce<Node | undefined>(field, service);
+  return [...itemsOf(field(service, "gpus")), ...itemsOf(reserved)];
+}
+
+/** The parts of the NVIDIA driver that a container can get. */
+const driverCapabilities = ["compat32", "compute", "display", "graphics", "ngx", "utility", "video"];
+
+function capabilitiesOf(request: Node): readonly string[] {
+  return itemsOf(request.kind === "map" ? field(request, "capabilities") : undefined).map((one) =>
+    textOf(one).replace(/^nvidia-/, ""),
+  );
+}
+
+/** Docker passes the capabilities to the NVIDIA runtime in this variable. Without any, the image's value applies. */
+export function gpuVariablesOf(service: Node): Readonly<Record<string, string>> {
+  const requested = gpuRequestsOf(service).flatMap(capabilitiesOf);
+  const names = driverCapabilities.filter((name) => requested.includes(name));
+  return names.length > 0 ? { NVIDIA_DRIVER_CAPABILITIES: names.join() } : {};
 }
 
 function gpusOf(requests: readonly Node[], problems: Problems): number {
@@ -147,9 +165,12 @@ function gpusOf(requests: readonly Node[], problems: Problems): number {
   for (const request of requests) {
     const options = request.kind === "map" ? request : undefined;
     const [count, ids] = [field(options, "count"), itemsOf(field(options, "device_ids"))];
-    const capabilities = itemsOf(field(options, "capabilities")).map(textOf);
-    if (capabilities.length > 0 && !capabilities.includes("gpu") && optionalField(options, "driver", textOf) !== "nvidia")
-      problems.warn(request, "ignored, because only GPUs can be reserved");
+    warnOfOtherKeys(options, ["capabilities", "count", "device_ids", "driver"], problems);
+    const driver = optionalField(options, "driver", textOf) || "nvidia";
+    const isNvidia = driver === "cdi" ? ids.every((id) => textOf(id).startsWith("nvidia.com/gpu=")) : driver === "nvidia";
+    const other = capabilitiesOf(request).find((name) => !["gpu", "nvidia", ...driverCapabilities].includes(name));
+    if (!isNvidia || other !== undefined)
+      problems.error(request, `only NVIDIA GPUs can be reserved. Remove "${other ?? driver}", or list the device in "devices"`);
     else if (count && !["all", "-1"].includes(textOf(count))) total += countOf(count);
     else {
       total += ids.length || 1;
@@ -199,8 +220,6 @@ export function scaleOf(service: Node, appId: string, project: Project): { reado
     !["x-mesolite", "upgradeStrategy", "deadlineSeconds"].reduce<Node | undefined>(field, service)
   )
     problems.warn(onFailure, "ignored, as in Compose; for an automatic rollback, set x-mesolite.upgradeStrategy.deadlineSeconds");
-  const placement = field(deploy, "placement");
-  if (placement && entriesOf(placement).length > 0) problems.warn(placement, `${ignoredText}; set x-mesolite.constraints`);
   warnOfOtherKeys(resources, ["limits", "reservations"], problems);
   warnOfOtherKeys(limits, ["cpus", "memory", "pids"], problems);
   warnOfOtherKeys(reservations, ["cpus", "memory", "devices"], problems);
@@ -211,7 +230,7 @@ export function scaleOf(service: Node, appId: string, project: Project): { reado
   const maxMem = optionalField(limits, "memory", mibOf) || optionalField(service, "mem_limit", mibOf) || undefined;
   const mem = optionalField(reservations, "memory", mibOf) || optionalField(service, "mem_reservation", mibOf);
   const instances = optionalField(deploy, "replicas", countOf) ?? optionalField(service, "scale", countOf);
-  const devices = [...itemsOf(field(service, "gpus")), ...itemsOf(field(reservations, "devices"))];
+  const devices = gpuRequestsOf(service);
   const ignored = ignoresGpus(service, deployed) ? devices[0] : undefined;
   if (ignored)
     problems.warn(ignored, "ignored, because the service was deployed without GPUs; to give it some, set x-mesolite.gpus");

@@ -4,12 +4,13 @@ import {
   entriesOf,
   field,
   hostItemsOf,
-  ignoredText,
   itemsOf,
   optionalField,
   pairsOf,
+  refusalText,
   requiredField,
   textOf,
+  warnOfOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
@@ -23,7 +24,8 @@ type Values = (node: Node, problems: Problems) => readonly string[];
 const one: Values = (node) => [textOf(node)];
 const list: Values = (node) => itemsOf(node).map(textOf);
 const flag: Values = (node) => (booleanOf(node) ? ["true"] : []);
-const pairs: Values = (node) => entriesOf(pairsOf(node)).map(([key, value]) => `${key}=${textOf(value)}`);
+const pairs: Values = (node) =>
+  entriesOf(pairsOf(node)).map(([key, value]) => `${key}=${value.kind === "null" ? "" : textOf(value)}`);
 
 const hosts: Values = (node, problems) =>
   hostItemsOf(node).map((item) => {
@@ -54,14 +56,25 @@ const ulimits: Values = (node) =>
     return `${name}=${values.map(textOf).join(":")}`;
   });
 
+/** A number without a unit counts microseconds. */
+export function microsecondsOf(node: Node): number {
+  const text = textOf(node);
+  return Number.parseFloat(text) * (text.endsWith("ms") ? 1e3 : /\ds$/.test(text) ? 1e6 : 1);
+}
+
+const microseconds: Values = (node) => [String(microsecondsOf(node))];
+
 const namespace: Values = (node, problems) => (namesOtherService(node) ? [] : one(node, problems));
 
 /** The Docker parameter for each key, and the function that returns its values. */
 const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
   Object.entries({
+    annotations: ["annotation", pairs],
     cap_add: ["cap-add", list],
     cap_drop: ["cap-drop", list],
     cgroup: ["cgroupns", one],
+    cpu_rt_period: ["cpu-rt-period", microseconds],
+    cpu_rt_runtime: ["cpu-rt-runtime", microseconds],
     cpuset: ["cpuset-cpus", one],
     device_cgroup_rules: ["device-cgroup-rule", list],
     devices: ["device", devices],
@@ -73,6 +86,9 @@ const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
     hostname: ["hostname", one],
     init: ["init", flag],
     ipc: ["ipc", namespace],
+    mem_swappiness: ["memory-swappiness", one],
+    memswap_limit: ["memory-swap", one],
+    oom_kill_disable: ["oom-kill-disable", flag],
     oom_score_adj: ["oom-score-adj", one],
     pid: ["pid", namespace],
     pids_limit: ["pids-limit", one],
@@ -82,6 +98,7 @@ const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
     shm_size: ["shm-size", one],
     stdin_open: ["interactive", flag],
     stop_signal: ["stop-signal", one],
+    storage_opt: ["storage-opt", pairs],
     sysctls: ["sysctl", pairs],
     tmpfs: ["tmpfs", list],
     ulimits: ["ulimit", ulimits],
@@ -99,64 +116,72 @@ const converted =
   words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
   labels links mem_limit mem_reservation network_mode networks ports privileged profiles platform pull_policy
   pull_refresh_after restart scale secrets
-  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_stop volumes_from`);
+  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_start pre_stop volumes_from`);
 
 /** The keys that have no effect in `docker compose up --detach` on Linux either. */
 const withoutEffect = words("attach cpu_count cpu_percent credential_spec develop isolation");
 
-const ignored =
-  words(`annotations blkio_config cgroup_parent cpu_rt_period cpu_rt_runtime mac_address mem_swappiness memswap_limit
-  oom_kill_disable storage_opt`);
-
-const ignoredWithAdvice: ReadonlyMap<string, string> = new Map(
+/** The keys that cannot work in a cluster, with the alternative. */
+const refused: ReadonlyMap<string, string> = new Map(
   Object.entries({
+    cgroup_parent: "the agent chooses the cgroup",
     cpu_shares: "the share of a service follows deploy.resources.reservations.cpus",
     external_links: "share a network with the other project, and use the name of its service",
-    post_start: "run these commands in the entrypoint, or in a service that depends on this one",
-  }),
-);
-
-/** The keys without which a service would not work. */
-const rejected: ReadonlyMap<string, string> = new Map(
-  Object.entries({
+    mac_address: "the cluster assigns the addresses",
     models: "run the model as a service",
-    pre_start: "run these steps in the entrypoint, or as a job",
+    post_start: "run these commands in the entrypoint",
     provider: "use an image",
+    umask: "set it in the entrypoint",
     use_api_socket: "mount /var/run/docker.sock",
   }),
 );
 
-/** Returns the Docker parameters of a service, and reports each key that is not supported. @throws InvalidValue */
+/** Returns the Docker parameters of a service, and refuses each key that is not supported. @throws InvalidValue */
 export function parametersOfKeys(service: Node, problems: Problems): Parameter[] {
-  return entriesOf(service).flatMap(([key, node]) => {
+  function parametersOf(key: string, node: Node): Parameter[] {
     const [name, values] = parameters.get(key) ?? [];
+    const isSet = node.kind !== "null";
     if (name !== undefined && values)
-      return field(service, key)
-        ? (problems.attempt(() => [...new Set(values(node, problems))].map((value) => [name, value, node] as const)) ?? [])
-        : [];
-    if (key === "deploy") return problems.attempt(() => processLimitOf(service, problems)) ?? [];
-    if (key === "logging") problems.tolerate(() => checkLogging(node));
-    else if (ignored.has(key)) problems.warn(node, ignoredText);
-    else if (ignoredWithAdvice.has(key)) problems.warn(node, `${ignoredText}; ${ignoredWithAdvice.get(key)}`);
-    else if (rejected.has(key)) problems.error(node, `not supported; ${rejected.get(key)}`);
-    else if (!converted.has(key) && !withoutEffect.has(key) && !key.startsWith("x-"))
+      return isSet ? [...new Set(values(node, problems))].map((value) => [name, value, node]) : [];
+    if (key === "deploy") return processLimitOf(service);
+    if (key === "logging") return loggingOf(node, problems);
+    if (key === "blkio_config") return diskLimitsOf(node, problems);
+    if (refused.has(key)) {
+      if (isSet && !(key === "use_api_socket" && !booleanOf(node)))
+        problems.error(node, refusalText(`not supported; ${refused.get(key)}`));
+    } else if (!converted.has(key) && !withoutEffect.has(key) && !key.startsWith("x-"))
       problems.error(node, "not a key of a Compose service; check its spelling and indentation. App fields belong in x-mesolite");
     return [];
-  });
+  }
+  return entriesOf(service).flatMap(([key, node]) => problems.attempt(() => parametersOf(key, node)) ?? []);
 }
 
 /** The agent stores and rotates the output itself, which replaces the drivers that keep it on the machine. */
-function checkLogging(logging: Node): void {
-  const driver = optionalField(logging, "driver", textOf) ?? "";
-  if (!["", "json-file", "local", "none"].includes(driver))
-    throw new InvalidValue(logging, `the output is not sent to ${driver}; read it with "mesolite logs"`);
+function loggingOf(logging: Node, problems: Problems): Parameter[] {
+  warnOfOtherKeys(logging, ["driver", "options"], problems);
+  const driver = field(logging, "driver");
+  if (!driver || ["", "json-file", "local", "none"].includes(textOf(driver))) return [];
+  const options = optionalField(logging, "options", (node) =>
+    pairs(node, problems).map((one) => ["log-opt", one, node] as const),
+  );
+  return [["log-driver", textOf(driver), driver], ...(options ?? [])];
 }
 
-function processLimitOf(service: Node, problems: Problems): Parameter[] {
+const deviceLimits = ["device_read_bps", "device_read_iops", "device_write_bps", "device_write_iops", "weight_device"];
+
+function diskLimitsOf(config: Node, problems: Problems): Parameter[] {
+  warnOfOtherKeys(config, ["weight", ...deviceLimits], problems);
+  const weight = field(config, "weight");
+  const ofDevices = deviceLimits.flatMap((key) =>
+    itemsOf(field(config, key)).map((item): Parameter => {
+      const [name, amount] = key === "weight_device" ? ["blkio-weight-device", "weight"] : [key.replaceAll("_", "-"), "rate"];
+      return [name, ["path", amount].map((part) => textOf(requiredField(item, part))).join(":"), item];
+    }),
+  );
+  return weight ? [["blkio-weight", textOf(weight), weight], ...ofDevices] : ofDevices;
+}
+
+function processLimitOf(service: Node): Parameter[] {
   const node = field(field(field(field(service, "deploy"), "resources"), "limits"), "pids");
-  if (!node || field(service, "pids_limit")) return [];
-  // Every team may set a limit in this range.
-  if (/^([1-9]\d{0,3}|10000)$/.test(textOf(node))) return [["pids-limit", textOf(node), node]];
-  problems.warn(node, "ignored, because it is not between 1 and 10000; to replace the agent's limit, set pids_limit");
-  return [];
+  return node && !field(service, "pids_limit") && textOf(node) !== "0" ? [["pids-limit", textOf(node), node]] : [];
 }

@@ -11,6 +11,7 @@ import {
   needsNetworkText,
   optionalField,
   pairsOf,
+  refusalText,
   secondsOf,
   textOf,
   warnOfOtherKeys,
@@ -75,7 +76,7 @@ function restartFieldsOf(name: string, service: Node, project: Project): AppInpu
   const isGlobal = optionalField(field(service, "deploy"), "mode", textOf) === "global";
   const obstacle = isGlobal ? "the global mode" : ["onEveryAgent", "autoscale", "instanceNumbers"].find(isSet);
   if (obstacle === undefined) return { lifecycle: "untilDone", maxRetries, backoffSeconds };
-  if (node) project.problems.warn(node, `ignored; with ${obstacle}, a service is restarted whenever it exits`);
+  if (node) project.problems.error(node, refusalText(`with ${obstacle}, a service is restarted whenever it exits`));
   return {};
 }
 

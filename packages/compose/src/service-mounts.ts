@@ -12,7 +12,7 @@ import { InvalidValue } from "./problems.ts";
 import { anonymousHandoverOf, type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
 import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts, volumesFromOf } from "./read-mounts.ts";
 import { appsOnSameMachine, isDockerSocket, sameMachineVolume } from "./same-machine.ts";
-import { secretFileOf } from "./secret-file.ts";
+import { givenAccessOf, secretFileOf } from "./secret-file.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -177,8 +177,9 @@ export function serviceMountsOf(
       const file = existing === undefined ? storedFile(declaration, type, source, project) : { name: existing };
       return addFile(target, file, false, secretFileOf(mount, declaration, appId, project));
     }
-    if (existing !== undefined) return addFile(target, { name: existing }, false);
-    if (!project.localFiles) return addFile(target, storedFile(declaration, type, source, project), true);
+    if (existing !== undefined) return addFile(target, { name: existing }, false, givenAccessOf(mount.access));
+    if (!project.localFiles)
+      return addFile(target, storedFile(declaration, type, source, project), true, givenAccessOf(mount.access));
     const content =
       optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ??
       inlineContent(declaration, project);

@@ -86,24 +86,22 @@ describe("networks and names", () => {
 
   const many = Array.from({ length: 33 }, (_, i) => `n${i}`).join();
   test.each([
-    [
-      web("networks:\n  default:\n    ipv4_address: 10.0.0.2"),
-      "line 6: warning: services.web.networks.default.ipv4_address: not supported",
-    ],
-    [
-      web("networks: { default: { mac_address: a } }"),
-      "line 4: warning: services.web.networks.default.mac_address: not supported",
-    ],
-    [web("", "networks:\n  a:\n    ipam: {}"), "line 7: warning: networks.a.ipam: not supported"],
-    [web("", "networks:\n  a:\n    driver: macvlan"), "line 7: warning: networks.a.driver: not supported"],
-    [web("", "networks: { a: { external: true } }"), "no other project is on the network /a"],
-    [web("", "networks: [a]"), "line 5: warning: networks: ignored: expected a mapping"],
+    [web("", "networks:\n  a:\n    ipam: { config: [] }"), "line 7: error: networks.a.ipam: not supported"],
+    [web("", "networks:\n  a:\n    driver: macvlan"), "line 7: error: networks.a.driver: not supported"],
+    [web("", "networks: { a: { enable_ipv6: true } }"), "only IPv4"],
+    [web("", "networks: [a]"), "line 5: error: networks: expected a mapping"],
     [web("", "networks: { a: { internal: perhaps } }"), "expected true or false"],
-    [web("networks: [a]"), '"a" is not declared'],
     [web("networks: a"), "expected a mapping"],
-    [web(`networks: [${many}]`, `networks: { ${many} }`), "does not join /shop/n32"],
+    [web(`networks: [${many}]`, `networks: { ${many} }`), "remove /shop/n32"],
     [web("networks: { default: { aliases: ['a,b'] } }"), '"a,b" is not a valid DNS name'],
-    [web(`networks: { default: { aliases: [${many}] } }`), "these do not resolve: n9, shop-web-1"],
+    [web(`networks: { default: { aliases: [${many}] } }`), "remove n9, shop-web-1"],
+  ])("%j is refused with the error %s", (text, message) => {
+    expect(converted(text, { network: {} })).toEqual({ project: undefined, problems: [expect.stringContaining(message)] });
+  });
+
+  test.each([
+    [web("", "networks: { a: { external: true } }"), "no other project is on the network /a"],
+    [web("networks: [a]"), '"a" is not declared'],
     [web("links: [db:sql]\nnetworks: [a]", "  db: { image: a }\nnetworks: { a: }"), "the alias needs a network"],
     [web("network_mode: host", "  db: { image: a }"), "can reach only the published ports"],
   ])("%j is accepted with the warning %s", (text, message) => {
@@ -141,13 +139,9 @@ test.each<[string, (number | string)[]]>([
 });
 
 test.each([
-  ["dns: 192.0.2.53", {}, ["192.0.2.53"], /^$/],
-  ["dns: 192.0.2.53", undefined, [], /cluster's DNS server/],
-  ["dns: 192.0.2.53\nnetwork_mode: host", {}, [], /cluster's DNS server/],
-  ["dns: [ns, {}, 192.0.2.53]", {}, ["192.0.2.53"], /not an IPv4 address/],
-  ["dns: 172.20.0.53\nnetworks: { default: { ipv4_address: 172.20.0.53 } }", {}, [], /does not get this address/],
-])("the name servers of %j with the network %j", (keys, network, servers, warning) => {
-  const parameters = appsOf(web(keys), { network })[0]?.container?.docker?.parameters ?? [];
-  expect(parameters).toEqual(servers.map((value) => ({ key: "dns", value })));
-  expect(converted(web(keys), { network }).problems.join()).toMatch(warning);
+  ["dns: 192.0.2.53", undefined, /error: .*cluster's DNS server/],
+  ["dns: 192.0.2.53\nnetwork_mode: host", {}, /error: .*cluster's DNS server/],
+  ["dns: [ns, 192.0.2.53]", {}, /error: .*not an IPv4 address/],
+])("the name servers of %j are refused with the network %j", (keys, network, error) => {
+  expect(converted(web(keys), { network }).problems.join()).toMatch(error);
 });

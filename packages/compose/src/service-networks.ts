@@ -1,11 +1,18 @@
-/**
- * The networks of each service on the cluster network, and its names there. Earlier releases ignored most of these keys, so an
- * invalid value is a warning.
- */
+/** The networks of each service on the cluster network, and its names there. */
 import { serviceDomain } from "@mesolite/api";
 import { isValidAlias, maxAliases, maxAliasesLength, maxNetworksPerContainer, networkLabels } from "@mesolite/base";
 import { appSegmentOf, type Project } from "./load-project.ts";
-import { entriesOf, field, ignoredText, itemsOf, optionalField, pairsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
+import {
+  booleanOf,
+  entriesOf,
+  field,
+  itemsOf,
+  optionalField,
+  pairsOf,
+  refusalText,
+  textOf,
+  warnOfOtherKeys,
+} from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { privateNetwork, type ProjectNetwork, projectNetworksOf } from "./project-networks.ts";
@@ -82,13 +89,13 @@ export function serviceNetworksOf(services: readonly Service[], project: Project
 function membershipsOf(service: Service, declared: ReadonlyMap<string, ProjectNetwork>, project: Project): Membership[] {
   const { problems } = project;
   const names = namesOf(service, project);
-  const listed = problems.tolerate(() => entriesOf(optionalField(service.node, "networks", pairsOf))) ?? [];
+  const listed = problems.attempt(() => entriesOf(optionalField(service.node, "networks", pairsOf))) ?? [];
   if (listed.length === 0) return [{ ...declared.get("default")!, aliases: names }];
   return listed.map(([key, node]) => {
     const network = declared.get(key) ?? privateNetwork(key, project);
     if (!declared.has(key))
       problems.warn(node, `"${key}" is not declared in the top-level key "networks"; the service joins ${network.id}`);
-    return { ...network, aliases: [...names, ...(problems.tolerate(() => aliasesOf(node, problems)) ?? [])] };
+    return { ...network, aliases: [...names, ...(problems.attempt(() => aliasesOf(node, problems)) ?? [])] };
   });
 }
 
@@ -103,11 +110,18 @@ function namesOf({ name, node }: Service, { name: projectName, problems }: Proje
 }
 
 function aliasesOf(options: Node, problems: Problems): string[] {
-  const addressKeys = ["ipv4_address", "ipv6_address", "link_local_ips"];
-  warnOfOtherKeys(options, ["aliases", ...addressKeys], problems);
+  const addressKeys = ["ipv4_address", "ipv6_address", "link_local_ips", "mac_address"];
+  // A container has one interface for all its networks, so their priorities decide nothing.
+  warnOfOtherKeys(options, ["aliases", "priority", "gw_priority", "use_service_name_alias", ...addressKeys], problems);
+  const ownName = field(options, "use_service_name_alias");
+  if (ownName && !booleanOf(ownName))
+    problems.error(ownName, refusalText("not supported; the name of a service resolves on all its networks"));
   for (const address of addressKeys.flatMap((key) => field(options, key) ?? []))
-    problems.warn(address, `${ignoredText}; the cluster assigns the addresses, so connect to the service by its name`);
-  return itemsOf(field(options, "aliases")).flatMap((item) => problems.tolerate(() => hostNameOf(item)) ?? []);
+    problems.error(
+      address,
+      refusalText("not supported; the cluster assigns the addresses, so connect to the service by its name"),
+    );
+  return itemsOf(field(options, "aliases")).flatMap((item) => problems.attempt(() => hostNameOf(item)) ?? []);
 }
 
 function isHostName(name: string): boolean {
@@ -145,9 +159,9 @@ function networksField({ name, node }: Service, memberships: readonly Membership
   const all = [...byId.values()];
   const omitted = all.splice(maxNetworksPerContainer).map(({ id }) => id);
   if (omitted.length > 0)
-    project.problems.warn(
+    project.problems.error(
       field(node, "networks") ?? node,
-      `a service can join ${maxNetworksPerContainer} networks, so it does not join ${omitted.join(", ")}`,
+      `a service can join ${maxNetworksPerContainer} networks; remove ${omitted.join(", ")}`,
     );
   // The order is fixed, so that reordering the file restarts nothing.
   return all
@@ -155,8 +169,7 @@ function networksField({ name, node }: Service, memberships: readonly Membership
     .map(({ id, isInternal, aliases }) => {
       const names = [...new Set(aliases)].filter((alias) => alias !== appSegmentOf(name)).toSorted();
       const end = names.slice(0, maxAliases).findLastIndex((_, i) => names.slice(0, i + 1).join().length <= maxAliasesLength) + 1;
-      if (end < names.length)
-        project.problems.warn(node, `has too many names on ${id}, so these do not resolve: ${names.splice(end).join(", ")}`);
+      if (end < names.length) project.problems.error(node, `has too many names on ${id}; remove ${names.splice(end).join(", ")}`);
       const labels = {
         ...(names.length > 0 && { [networkLabels.aliases]: names.join() }),
         ...(isInternal && { [networkLabels.internal]: "true" }),

@@ -1,6 +1,6 @@
 /** Converts `network_mode`, `pid` and `ipc` if they name another service. */
 import { appSegmentOf, type Project } from "./load-project.ts";
-import { field, optionalField, textOf } from "./node-values.ts";
+import { field, optionalField, refusalText, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
@@ -65,7 +65,7 @@ export function sidecarFieldsOf(service: Node, project: Project): object {
       problems.error(node, `cannot be combined with network_mode; move it to the service "${first.name}"`);
   const replicas = field(field(service, "deploy"), "replicas") ?? field(service, "scale");
   if (replicas && Number(textOf(replicas)) > 1)
-    problems.warn(replicas, `ignored; one instance runs beside each instance of "${first.name}"`);
+    problems.error(replicas, refusalText(`one instance runs beside each instance of "${first.name}"`));
   // Two services on the network of their machine only have to run on the same one.
   const share = shared.flatMap(({ namespace, mode }) => (mode === "host" ? [] : namespace));
   return { ...count, onEveryAgent: undefined, sidecar: { of: `${project.id}/${appSegmentOf(first.name)}`, share } };

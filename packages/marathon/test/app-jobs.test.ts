@@ -123,6 +123,28 @@ describe("an app with a schedule", () => {
       .map(({ command }) => command?.arguments?.[0])
       .join("");
 
+  it("can have several cron expressions, or none", () => {
+    const c = finishingRuns();
+    deploy(c, cron("a", { schedule: { cron: ["0 3 * * *", "0 1 * * 0"] } }));
+    expect(c.http("GET", "/v1/jobs/shop.cron/schedules").json).toMatchObject([{ cron: "0 3 * * *" }, { cron: "0 1 * * 0" }]);
+    deploy(c, cron("b", { schedule: { cron: [] } }));
+    expect(c.http("POST", "/v1/jobs/shop.cron/runs").status).toBe(201);
+    c.advance(60_000);
+    expect(versions(c)).toBe("b");
+  });
+
+  it("without manualRuns starts only on its schedule", () => {
+    const c = finishingRuns();
+    deploy(c, cron("a", { schedule: { cron: "* * * * *", manualRuns: false } }));
+    const attempts = [
+      c.http("POST", "/v1/jobs/shop.cron/runs"),
+      c.http("POST", "/v1/runs", { id: "shop.x", run: { app: "cron" } }),
+    ];
+    for (const { text } of attempts) expect(text).toContain("only on its schedule");
+    c.advance(58_000);
+    expect(versions(c)).toBe("a");
+  });
+
   it("has a job that follows updates, rollbacks, failovers and removal", () => {
     const c = finishingRuns();
     for (const change of [() => deploy(c, cron("a")), () => deploy(c, cron("b"))]) {

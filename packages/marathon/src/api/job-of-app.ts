@@ -5,6 +5,7 @@ import { appPolicyOf } from "@mesolite/http-api";
 import { withApp } from "../jobs/with-app.ts";
 import { type Caller, forbidden } from "../permissions/permissions.ts";
 import { invalid, type Refusal } from "../refusal.ts";
+import { forbidsManualRuns } from "../runspec/app/app-schedule.ts";
 import { violation } from "../runspec/failure.ts";
 import { resourcesOfApp } from "../runspec/job/app-run.ts";
 import { appRunViolations } from "../runspec/job/read-job.ts";
@@ -29,11 +30,18 @@ export function jobOfApp({ state, nowMs }: ReadContext, caller: Caller, job: Job
     return refused("must have the same policy as the job");
   const { base } = withApp(state, { ...job, run: { ...job.run, app } });
   if (!base) return refused(state.root.apps.has(app) ? `${app} is a pod, and not an app` : `the app ${app} does not exist`);
+  const scheduledOnly = manualRunProblem(state, app);
+  if (scheduledOnly !== undefined) return refused(scheduledOnly);
   const sent = (body as { readonly run: Readonly<Record<string, unknown>> }).run;
   const inherited = Object.entries(resourcesOfApp(base)).filter(([name]) => typeof sent[name] !== "number");
   const completed = { ...job, base, run: { ...job.run, ...Object.fromEntries(inherited), app } };
   const violations = appRunViolations(job, base, state.config, nowMs);
   return violations.length > 0 ? err(invalid(violations)) : ok(completed);
+}
+
+export function manualRunProblem({ root }: ReadContext["state"], appId: string): string | undefined {
+  if (!forbidsManualRuns(root.apps.get(appId))) return undefined;
+  return `${appId} runs only on its schedule. To allow other runs, remove "manual: false" from its triggers, or schedule.manualRuns from the app`;
 }
 
 /** Rejects a change to a job that Marathon keeps for a scheduled app. */

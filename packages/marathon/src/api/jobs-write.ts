@@ -34,7 +34,7 @@ import { historyOf, marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { mountConflict } from "../volumes/mount-conflicts.ts";
-import { jobOfApp, managedJobRefusal } from "./job-of-app.ts";
+import { jobOfApp, managedJobRefusal, manualRunProblem } from "./job-of-app.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
 import { jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { jobNotFound, runNotFound, scheduleNotFound } from "./jobs-read.ts";
@@ -328,6 +328,8 @@ export const createRun: Write = (turn, [id = ""], { principal, query }) =>
     const { app } = job.run;
     const refusal = app === undefined ? undefined : forbidden(turn.state, { principal }, "update_apps", app);
     if (refusal) return refusalResponse(refusal);
+    const scheduledOnly = app && manualRunProblem(turn.state, app);
+    if (scheduledOnly) return conflict("conflict", scheduledOnly);
     if (app !== undefined && !withApp(turn.state, job).base)
       return conflict("conflict", `Job '${id}' cannot start, because its app ${app} is not deployed`);
     if (turn.state.jobs.runs.countOf(id) >= maxConcurrentRuns)

@@ -64,14 +64,22 @@ export function pendingMigration(state: MarathonState, { id, dependencies }: App
  * @param base the definition to run, or undefined if none has been deployed yet
  */
 function jobOf(app: App, schedule: NonNullable<App["schedule"]>, base: App | undefined): StoredJob {
-  const { cron, timezone, timeLimitSeconds, concurrencyPolicy = "FORBID", enabled = true } = scheduleSettings(schedule);
+  const settings = scheduleSettings(schedule);
+  const { timezone, timeLimitSeconds, concurrencyPolicy = "FORBID", startingDeadlineSeconds = 900, enabled = true } = settings;
   return {
     id: jobIdOfApp(app.id),
     managedBy: app.id,
     base,
     labels: {},
     dependencies: [],
-    schedules: [{ id: "default", cron, timezone, concurrencyPolicy, startingDeadlineSeconds: 900, enabled: enabled && !!base }],
+    schedules: settings.cron.map((cron, i) => ({
+      id: i === 0 ? "default" : `schedule-${i + 1}`,
+      cron,
+      timezone,
+      concurrencyPolicy,
+      startingDeadlineSeconds,
+      enabled: enabled && !!base,
+    })),
     timeLimitSeconds,
     run: {
       app: app.id,

@@ -8,28 +8,34 @@ import type { App } from "./app.ts";
 import { isResident } from "./resident.ts";
 
 type Schedule = NonNullable<App["schedule"]>;
-type Settings = Exclude<Schedule, string>;
+type Settings = Omit<Exclude<Schedule, string>, "cron">;
 
 /** The limit for the ID of a job. */
 const maxIdLength = 160;
 
-export function scheduleSettings(schedule: Schedule): Settings & { readonly timezone: string } {
-  const settings: Settings = typeof schedule === "string" ? { cron: schedule } : schedule;
-  return { ...settings, timezone: settings.timezone ?? "UTC" };
+export function scheduleSettings(schedule: Schedule): Settings & { readonly cron: readonly string[]; readonly timezone: string } {
+  const settings: Exclude<Schedule, string> = typeof schedule === "string" ? { cron: schedule } : schedule;
+  return { ...settings, cron: [settings.cron].flat(), timezone: settings.timezone ?? "UTC" };
 }
 
 export function scheduleText(schedule: Schedule): string {
   const { cron, timezone, enabled = true } = scheduleSettings(schedule);
-  return enabled ? `${cron} in ${timezone}` : "disabled";
+  if (cron.length === 0) return "on request";
+  return enabled ? `${cron.join(" and ")} in ${timezone}` : "disabled";
+}
+
+export function forbidsManualRuns(app: App | undefined): boolean {
+  return app?.schedule !== undefined && scheduleSettings(app.schedule).manualRuns === false;
 }
 
 export function validateSchedule(app: App): Violation[] {
   const { id, schedule } = app;
   if (schedule === undefined) return [];
-  const problems = cronScheduleProblem(scheduleSettings(schedule), msOfTimestamp(app.version) ?? 0);
-  const found = Object.entries(problems).map(([field, message]) =>
-    violation(typeof schedule === "string" ? "/schedule" : `/schedule/${field}`, message),
-  );
+  const { cron: crons, timezone } = scheduleSettings(schedule);
+  const problems = crons.map((cron) => cronScheduleProblem({ cron, timezone }, msOfTimestamp(app.version) ?? 0));
+  const found = problems
+    .flatMap((one) => Object.entries(one))
+    .map(([field, message]) => violation(typeof schedule === "string" ? "/schedule" : `/schedule/${field}`, message));
   if (id.includes(".") || jobIdOfApp(id).length > maxIdLength)
     found.push(
       violation("/schedule", `requires an app ID without dots and of at most ${maxIdLength} characters, to name its job`),
