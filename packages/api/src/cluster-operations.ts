@@ -374,7 +374,7 @@ export const clusterApiOperations = {
     path: "/backup",
     access: "admin",
     summary: "Download a backup with the cluster's keys, which are encrypted under a passphrase",
-    query: { encrypt: boolean("Also encrypt the rest of the file. Versions before 0.5.0 cannot read it.").default(false) },
+    query: { encrypt: boolean("Also encrypt the rest of the file.").default(false) },
     body: backupRequestSchema,
     response: archive,
     errors: ["notFound", "invalidBackup", "conflict"],

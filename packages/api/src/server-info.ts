@@ -74,7 +74,7 @@ export const infoSchema = object(
       "The values of Marathon's ZooKeeper flags. Empty if the caller may not view the configuration.",
     ),
     http_config: record(unknown(), "The values of Marathon's HTTP flags. Empty if the caller may not view the configuration."),
-    hasObjections: boolean("With `embed=hasObjections`: true if plans have objections, as after release 0.4.0.").optional(),
+    hasObjections: boolean("With `embed=hasObjections`: true if plans have objections.").optional(),
     groupsWithoutPolicy: array(
       string(),
       "The groups that the ACLs allow users to change, but that no app policy covers. Mesolite only.",

@@ -19,7 +19,7 @@ export const vipDomain = "l4lb.thisdcos.directory";
 
 /** The timing and limits of the watch protocol, on which Marathon and the watchers must agree. */
 export const watchProtocol = {
-  /** Marathon 0.5.0 refuses new access rules, among other changes, while a proxy does not send this. */
+  /** A Marathon of `oldestVersion` refuses new access rules, among other changes, while a proxy does not send this. */
   level: 1,
   heartbeatIntervalMs: 1_000,
   /** A watcher reconnects after this long without data. */

@@ -19,7 +19,7 @@ export interface UploadEntry {
 
 /** An agent's report on a volume. `path` is a file that a task has changed, removed or added. */
 export interface UploadStatus {
-  /** `written`: uploads are not placed, because the volume has only data or `isBehind`. Agents of 0.4.0 report it after any change. */
+  /** `written`: uploads are not placed, because the volume has only data or `isBehind`. */
   readonly state: "empty" | "uploaded" | "written";
   readonly path?: string | undefined;
   /** A conflict at `path` has left a running task with an earlier upload than its own. */

@@ -26,6 +26,9 @@ async function open(...flags: readonly string[]) {
     removedIds: [],
     joinTokens: [],
     users,
+    teams: [
+      { name: "shop", guarantee: {}, limit: {}, weight: 1, preemptible: false, runAs: ["shop"], subgroups: {}, policy: {} },
+    ],
   };
   const store: StateStore = {
     get current() {

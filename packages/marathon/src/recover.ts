@@ -163,7 +163,7 @@ export function recoverState(
   };
 }
 
-/** Fills in defaults for fields that did not exist in the release that stored the app. */
+/** Fills in defaults for the fields that a stored app lacks. */
 function upgradeApp(stored: App): App {
   const pod = podOf(stored);
   return pod ? podAsApp(savedPod(pod), stored.versionInfo) : withNewFields(appFields, stored);

@@ -374,8 +374,16 @@ export class FakeCluster {
           ...agent.more,
         },
         total: { cpus: agent.cpus, mem: agent.mem, disk: 10_000 },
+        used: this.#used(agent, role),
       }));
     return { role, agents, limitLeft: {}, headroomLeft: {}, excluded: [], canPreempt: this.prediction !== undefined };
+  }
+
+  #used(agent: FakeAgent, role: string): Record<"cpus" | "mem", number> {
+    const free = this.#free(agent, role);
+    const used = (name: "cpus" | "mem"): number =>
+      free.reduce((left, one) => (one.name === name && !one.revocable ? left - (one.scalar?.value ?? 0) : left), agent[name]);
+    return { cpus: used("cpus"), mem: used("mem") };
   }
 
   #free(agent: FakeAgent, role: string): Resource[] {

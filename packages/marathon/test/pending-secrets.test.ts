@@ -155,7 +155,7 @@ describe("the new value of a release", () => {
     expect([lasting(c), plan(c, "slow").secrets[0].change]).toEqual([value, change]);
   });
 
-  it("is discarded if an older Marathon has ended its deployment", () => {
+  it("is discarded if a restore has removed its deployment", () => {
     const c = released("slow");
     for (const key of c.store.keys()) if (key.startsWith("deployments/")) c.store.delete(key);
     c.restart();

@@ -1,10 +1,11 @@
+import { migrateStore } from "@mesolite/base";
 import { startProbing } from "./agents/probe.ts";
 import type { Started } from "./events.ts";
 import { pauseForRecovery } from "./offers/allocator-recovery.ts";
 import { allocatorQuota } from "./operator-calls/update-quota.ts";
 import { recoverAdoption } from "./registry/adopted-registry.ts";
 import { openMigrationWindow } from "./registry/migration-window.ts";
-import { recoverRegistry } from "./registry/recover.ts";
+import { migrations, recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
 import { expectOutdatedFrameworks, recoveryTimeoutMs } from "./registry/restored-registry.ts";
 import { updatePreemptibleRoles } from "./sharing/preemptible-roles.ts";
@@ -14,7 +15,10 @@ import { log, persist, setTimer, type Turn } from "./turn.ts";
 import { recoverUsage } from "./usage/ledger.ts";
 
 /** Handles the first event: this master becomes the leader and recovers its state from the registry. */
-export function start(turn: Turn, event: Started): void {
+export function start(turn: Turn, started: Started): void {
+  const { contents, puts } = migrateStore(migrations, started.recovered);
+  const event = { ...started, recovered: contents };
+  turn.puts.push(...puts);
   const { state, allocator, nowMs } = turn;
   state.masterInfo = event.masterInfo;
   state.flags = event.flags;

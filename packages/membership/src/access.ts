@@ -4,7 +4,7 @@ import { blobPath } from "@mesolite/base";
 import { type AclAction, aclActionNames, aclActions, type AclEntity } from "@mesolite/http-api";
 import { userOf } from "./accounts.ts";
 import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal } from "./cluster-state.ts";
-import { appPoliciesOf, patternsOf, teamNamesOf, teamsOf } from "./team-groups.ts";
+import { appPoliciesOf, patternsOf, teamNamesOf, teamsOf, withPoliciesFor } from "./team-groups.ts";
 
 /** The objects on which each action is allowed. */
 type Permissions = { readonly [A in AclAction]?: AclEntity };
@@ -120,7 +120,8 @@ function readingTasks(tasks: readonly string[]): Permissions {
 
 /** Returns the `--acls` file of the masters, the agents and Marathon. */
 export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters">): string {
-  const [users, teams] = [view.users.map(userOf), teamsOf(view)];
+  // A deployer whose group had no policy could run tasks as root.
+  const [users, teams] = [view.users.map(userOf), withPoliciesFor(view.users, teamsOf(view))];
   const namesWith = (role: User["role"]): string[] => users.filter((user) => user.role === role).map(({ name }) => name);
   const deployers = users.filter(({ role }) => role === "deployer");
   const projects = new Map(view.users.map(({ name, token }) => [name, token?.projects]));

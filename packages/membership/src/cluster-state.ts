@@ -18,7 +18,8 @@ export const defaultPorts: MachinePorts = {
 
 /** The cluster's machines, users, teams and join tokens. It is one document in ZooKeeper, and contains no secret in plain text. */
 export interface ClusterState {
-  readonly format: 1;
+  /** See `stateMigrations`. */
+  readonly format: number;
   /** Grows with every change, also across a restore, so that a machine can recognize a stale copy. */
   readonly revision: number;
   readonly clusterId: string;
@@ -36,10 +37,7 @@ export interface ClusterState {
    * their persistent volumes would then count as lost.
    */
   readonly lostAgentIds?: readonly string[];
-  /**
-   * The masters that a recovery or a restore has dropped, and that may return. `removedIds` has them too, for releases before
-   * 0.4.0.
-   */
+  /** The masters that a recovery or a restore has dropped, and that may return. `removedIds` has them too. */
   readonly droppedMachines?: readonly MachineRecord[];
   /** The agents of masters that have returned, and that the master has not reactivated yet. */
   readonly returnedAgentIds?: readonly string[];
@@ -50,13 +48,13 @@ export interface ClusterState {
     readonly masters: readonly { readonly ip: string; readonly port: number }[];
   };
   readonly users: readonly UserRecord[];
-  /** Read them with `teamsOf`, because a release before 0.4.0 stores deployers without a team. */
+  /** Read them with `teamsOf`. Each group of an account has a policy in them. */
   readonly teams?: readonly TeamRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
   /** Set by a rebuild, because `login.roles` may have a rule that was dropped since. New accounts from it begin suspended. */
   readonly suspendsSsoRules?: true | undefined;
   readonly settings?: SettingsState;
-  /** Read it with `networkOf`, because a cluster from an earlier release has none. */
+  /** Read it with `networkOf`. */
   readonly network?: NetworkState;
   /** The last upgrade. Backups omit it. */
   readonly upgrade?: UpgradeRecord | undefined;
@@ -92,7 +90,7 @@ export interface PasswordVerifiers {
 /** Read it with `userOf`. */
 export interface StoredUser extends User {
   readonly role: Exclude<User["role"], "framework">;
-  /** Marks a framework account. Releases before 0.4.0 reject a state with that role, so they see a deployer without groups. */
+  /** Marks a framework account, which is stored as a deployer without groups. */
   readonly framework?: Pick<User, "groups" | "runAs">;
 }
 
@@ -103,7 +101,7 @@ export interface UserRecord extends StoredUser, PasswordVerifiers {
   readonly token?: (Omit<NamedToken, "name" | "team" | "principal" | "suspension"> & { readonly name?: string }) | undefined;
   /** The issuer and the subject, if single sign-on has created the user. Its password is then unknown. */
   readonly ssoSubject?: string | undefined;
-  /** The provider's groups at the last login. Absent if that was before release 0.5.0. */
+  /** The provider's groups at the last login, if they are known. */
   readonly ssoGroups?: readonly string[] | undefined;
   /** The verified e-mail address and its domain, in the form of `login.roles`. */
   readonly ssoAddresses?: readonly string[] | undefined;
@@ -149,11 +147,10 @@ export interface MachineView extends Pick<
   "revision" | "clusterId" | "name" | "externalZooKeeper" | "rotation" | "servesIpv6"
 > {
   readonly users: readonly ViewedUser[];
-  /** Absent in a stored view from before 0.4.0. */
   readonly teams?: readonly TeamRecord[];
   /** All master machines, including those that are still joining. */
   readonly masters: readonly Machine[];
-  /** The IP addresses of all machines. Absent in a stored view from before 0.4.0. */
+  /** The IP addresses of all machines. See `isCompleteView`. */
   readonly addresses?: readonly string[];
   /** The public keys of Marathon and of the masters' local administrators, by principal. */
   readonly serviceKeys: Readonly<Record<string, string>>;
@@ -161,7 +158,6 @@ export interface MachineView extends Pick<
   readonly otherServiceKeys?: Readonly<Record<string, string>> | undefined;
   /** The settings of the machine that receives or stores the view. They may contain secrets. */
   readonly settings?: MachineSettings | undefined;
-  /** Absent in a stored view from before 0.4.0. */
   readonly network?: NetworkView | undefined;
   readonly upgrade?: UpgradeTurn | undefined;
   /** Only for some agent machines. It contains secrets. */

@@ -87,12 +87,11 @@ export function addToken(
   const old = namedTokens(before).find((one) => one.name === name && one.team === team);
   if (old && token.createdAtMs < old.expiresAtMs)
     return refuse("alreadyExists", `The token ${name} already exists. Choose another name`);
-  const state = { ...before, teams: teamsOf(before), users: before.users.filter((user) => user.name !== old?.principal) };
+  const state = { ...before, users: before.users.filter((user) => user.name !== old?.principal) };
   const account = freeTokenName(state, name, team);
   if (namedTokens(state).filter((one) => one.team === team).length >= maxTokensPerTeam)
     return refuse("limitReached", `A team can have at most ${maxTokensPerTeam} tokens. Revoke one first`);
-  // A limited token has only a subgroup without apps, so no rule for the whole team applies to it, not even in a release before
-  // 0.5.0.
+  // A limited token has only a subgroup without apps, so no rule for the whole team applies to it.
   const group = token.projects ? `/${team}/${name}.token` : `/${team}`;
   const added = addUser(
     state,

@@ -19,12 +19,11 @@ export type AgentLink = "connected" | "registering" | "lost";
 const registrationMs = 20_000;
 
 /** @param agent undefined if the master does not list the agent @param nowMs on the leader's clock */
-export function agentLinkOf({ report, joinedAtMs }: Row, agent: AgentObservation | undefined, nowMs: number): AgentLink {
+export function agentLinkOf({ report }: Row, agent: AgentObservation | undefined, nowMs: number): AgentLink {
   if (agent?.state === "connected") return "connected";
   const missingMs = agent?.missingSinceMs === undefined ? undefined : nowMs - agent.missingSinceMs;
   if (!report?.isReady || (agent?.state === "recovered" && (missingMs ?? 0) < registrationMs)) return "registering";
-  // Releases before 0.4.0 report no uptime.
-  const { uptimeMs = nowMs - joinedAtMs, isStarting } = report.components.find(({ name }) => name === "agent") ?? {};
+  const { uptimeMs = Infinity, isStarting } = report.components.find(({ name }) => name === "agent") ?? {};
   const wasLostBeforeStart = (missingMs ?? Infinity) >= uptimeMs;
   return wasLostBeforeStart && (isStarting || uptimeMs < registrationMs) ? "registering" : "lost";
 }

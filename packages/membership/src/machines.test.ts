@@ -125,7 +125,7 @@ test("the validator names the damaged field, and keeps unknown fields", () => {
   const [machine] = first.machines;
   const problem = (value: unknown) => (validateClusterState(value) as { error?: string }).error;
   expect(problem(null)).toBe("the document must be an object");
-  expect(problem({ ...first, format: 2 })).toBe("format must be 1");
+  expect(problem({ format: 99 })).toContain("The cluster state has format 99, but this version of Mesolite reads");
   expect(problem({ ...first, machines: [{ ...machine, ports: {} }] })).toBe("machines[0].ports.cluster is missing");
   expect(problem({ ...first, machines: [machine, machine] })).toBe("a machine ID occurs twice");
   expect(problem({ ...first, machines: [] })).toBe("there is no master");

@@ -4,7 +4,7 @@ import { userOf } from "./accounts.ts";
 import type { ClusterState, UserRecord, ViewedUser } from "./cluster-state.ts";
 import { settingsOf } from "./settings/index.ts";
 import { withSuspended } from "./suspension.ts";
-import { teamNamesOf, teamsOf } from "./team-groups.ts";
+import { teamNamesOf, teamsOf, withPoliciesFor } from "./team-groups.ts";
 
 /** The settings that decide who can log in. A restore leaves them as they are. */
 export const accessSettings = /^login\.|\.http_token_/;
@@ -29,7 +29,7 @@ export function withRestoredAccess(current: ClusterState, backup: ClusterState, 
     const { runAs, subgroups, policy } = existing.get(team.name) ?? team;
     teams.set(team.name, { ...team, runAs, subgroups, policy });
   }
-  return { ...current, users, teams: [...teams.values()] };
+  return { ...current, users, teams: withPoliciesFor(users, [...teams.values()]) };
 }
 
 /** Returns the state for `init --restore`, which cannot know what has been withdrawn since the backup. */

@@ -6,7 +6,6 @@ import { groupProblem } from "./names.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 import { settingsOf } from "./settings/setting-values.ts";
 import { withSuspended } from "./suspension.ts";
-import { teamsOf } from "./team-groups.ts";
 import { addUser, withoutOrphanedAccess } from "./users.ts";
 
 /** A rule names a group of the provider, an e-mail address, or a domain as `@example.com`. */
@@ -121,7 +120,7 @@ export function withSsoUser(
       .replace(/[^a-z\d._@-]+/g, "-")
       .replace(/^[^a-z\d]+/, "")
       .slice(0, 64);
-  const others = { ...state, teams: teamsOf(state), users: state.users.filter((user) => user !== known) };
+  const others = { ...state, users: state.users.filter((user) => user !== known) };
   if (others.users.some((user) => user.name === name))
     return refuse(
       "conflict",
@@ -170,7 +169,7 @@ export function withSsoCheck(before: ClusterState, used: string, check: SsoCheck
 
 /** Suspends the people whom the provider has not confirmed for `maxMs`. Returns `before` if nothing changes. */
 export function withoutUnconfirmed(before: ClusterState, maxMs: number, nowMs: number): ClusterState {
-  // The time of an account from release 0.5.0 or earlier begins now.
+  // The time of an account without a confirmation begins now.
   const undated = before.users.filter(({ ssoSubject, ssoConfirmedAtMs }) => ssoSubject && ssoConfirmedAtMs === undefined);
   const state = undated.reduce((next, user) => withChanged(next, user, { ssoConfirmedAtMs: nowMs }), before);
   const overdue = state.users.filter(
@@ -224,9 +223,7 @@ export function withCurrentSsoRoles(before: ClusterState, after: ClusterState): 
     const { name, ssoSubject: subject, ssoGroups, ssoAddresses: addresses } = user;
     if (subject === undefined || (!ssoGroups && !mayHaveLost(user))) continue;
     const changed = withSsoUser(state, roles, { subject, name, groups: ssoGroups ?? [], addresses }, passwordOf(user));
-    state = changed.ok
-      ? changed.value
-      : { ...state, teams: teamsOf(state), users: state.users.filter((one) => one.name !== name) };
+    state = changed.ok ? changed.value : { ...state, users: state.users.filter((one) => one.name !== name) };
   }
   return state;
 }

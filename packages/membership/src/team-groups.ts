@@ -44,11 +44,13 @@ export function emptyTeam(name: string, policy: TeamPolicy): TeamRecord {
   return { name, guarantee: {}, limit: {}, weight: 1, preemptible: false, runAs: [], subgroups: {}, policy };
 }
 
-/**
- * Returns all teams, sorted by name. A release before 0.4.0 adds deployers without a team, so this adds the policy that their
- * groups have in that release.
- */
-export function teamsOf({ users, teams = [] }: Pick<MachineView, "users" | "teams">): readonly TeamRecord[] {
+/** Returns all teams, sorted by name. */
+export function teamsOf({ teams = [] }: Pick<MachineView, "teams">): readonly TeamRecord[] {
+  return teams.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Gives each group that has an account but no policy the Unix users of its accounts. A new team is strict. */
+export function withPoliciesFor(users: MachineView["users"], teams: readonly TeamRecord[]): readonly TeamRecord[] {
   const byName = new Map(teams.map((team) => [team.name, team]));
   const uncovered = [...sharedUnixUsers(users.map(userOf))].filter(
     ([group]) => unixUsersIn(byName.get(teamNameOf(group)), group).length === 0,
@@ -70,7 +72,7 @@ export function withUnixUsers(
     if (unixUsersIn(team, group).toSorted().join() === runAs.toSorted().join()) continue;
     byName.set(name, group === `/${name}` ? { ...team, runAs } : { ...team, subgroups: { ...team.subgroups, [group]: runAs } });
   }
-  return [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return teamsOf({ teams: [...byName.values()] });
 }
 
 /** Returns, for each group that has an account, the Unix users that all accounts of the group and of its ancestors have. */

@@ -63,10 +63,16 @@ test("the groups of an earlier release keep their policies, also without their d
   }
 });
 
-test("a deployer that an earlier release adds beside stored teams has a policy", () => {
+test("a deployer has a policy even if the stored teams lack one", () => {
   const state = valueOf(addTeam(released, { name: "data" }));
   const users = [...state.users, deployer("dan", "/lab", "x"), deployer("eve", "/blog", "blog")];
   expect(groupsWithoutPolicy(aclsOf({ ...state, users }))).toEqual([]);
+});
+
+test("reading a document stores the teams that its deployers imply, and keeps a number that a rollback accepts", () => {
+  expect(released.teams?.find(({ name }) => name === "shop")).toMatchObject({ policy: {}, subgroups: { "/shop/api": ["api"] } });
+  expect([released.format, released.network?.isolatesByDefault]).toEqual([1, false]);
+  expect(valueOf(validateClusterState(released))).toEqual(released);
 });
 
 test("the first deployer of a group creates its team, and a later one gets the team's Unix users", () => {
@@ -84,7 +90,7 @@ test("a change replaces only the settings that it names", () => {
   expect(policyOf(state, "/data/a")).toMatchObject({ preemptible: true, task_limits: { cpus: 4 } });
 });
 
-test("an earlier release, which reads only the users, follows new Unix users", () => {
+test("the accounts follow their team's new Unix users", () => {
   const state = valueOf(changeTeam(released, "shop", { runAs: ["web"] }));
   expect(policyOf(state, "/shop/web")?.users).toEqual(["web"]);
   expect(["/shop/web", "/shop/api/v1"].map((id) => policyOf({ ...state, teams: [] }, id)?.users)).toEqual([

@@ -47,7 +47,7 @@ export function changeTeam(state: ClusterState, name: string, change: TeamChange
   const problem = changeProblem(change) ?? quotaProblem(team) ?? teamPolicyProblem(team);
   if (problem !== undefined) return refuse("invalidField", problem);
   const teams = teamsOf(state).map((one) => (one.name === name ? team : one));
-  // Machines before 0.4.0 derive the policy from the Unix users of the accounts.
+  // The API shows the Unix users of each account, and `addUser` compares them.
   const users = state.users.map((record) => {
     const user = userOf(record);
     if (!change.runAs || !teamNamesOf(user).includes(name)) return record;

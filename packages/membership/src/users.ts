@@ -85,8 +85,7 @@ export function removeUser(state: ClusterState, name: string): Result<ClusterSta
     role === "admin" && ssoSubject === undefined && !suspension;
   if (isLocalAdmin(user) && !users.some(isLocalAdmin))
     return refuse("conflict", `${name} is the last user with the role admin and a password. Add another one first`);
-  // A team that only this user implied is stored now, so that its policy stays.
-  return ok(withoutOrphanedAccess({ ...state, users, teams: teamsOf(state) }));
+  return ok(withoutOrphanedAccess({ ...state, users }));
 }
 
 /** Revokes the tokens and the join tokens that their creators could no longer create. */

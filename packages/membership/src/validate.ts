@@ -16,6 +16,7 @@ import {
 import { array, boolean, enumOf, integer, literal, object, record, string, unknown } from "@mesolite/api/schema";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineView } from "./cluster-state.ts";
+import { stateMigrations, viewMigrations } from "./migrations.ts";
 import { parseNetworkRange } from "./network/network-range.ts";
 import { linkRecordSchema, networkStateSchema, networkViewSchema } from "./network/network-state.ts";
 import { notificationStateSchema, quorumDutySchema } from "./notifications/notification-state.ts";
@@ -46,9 +47,10 @@ const machineRecordSchema = machineSchema.extend({ keySha256: sha256, link: link
 /** Checking this many machines takes a few milliseconds, even before the code is optimized. */
 const machinesPerStep = 100;
 
+const formatSchema = object({ format: integer().min(1) });
+
 /** The machines are checked separately. */
-const stateSchema = object({
-  format: literal(1),
+const stateSchema = formatSchema.extend({
   ...commonFields,
   users: array(
     storedUserSchema.extend({
@@ -104,7 +106,7 @@ const viewSchema = object({
   quorumDuty: quorumDutySchema.optional(),
 });
 
-/** Checks the structure and the invariants of a stored cluster state. */
+/** Checks the structure and the invariants of a stored cluster state, and migrates it. */
 export function validateClusterState(value: unknown): Result<ClusterState> {
   const steps = validateClusterStateInSteps(value);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
@@ -112,6 +114,9 @@ export function validateClusterState(value: unknown): Result<ClusterState> {
 
 /** Like {@link validateClusterState}, but pauses between the steps of a large state, so that a daemon can do other work. */
 export function* validateClusterStateInSteps(value: unknown): Generator<void, Result<ClusterState>> {
+  const numbered = validate(formatSchema, value);
+  const tooNew = numbered.ok ? stateMigrations.problemWith(numbered.value.format) : undefined;
+  if (tooNew !== undefined) return err(tooNew);
   const outline = validate(stateSchema, value);
   if (!outline.ok) return outline;
   const { machines } = outline.value;
@@ -120,13 +125,17 @@ export function* validateClusterStateInSteps(value: unknown): Generator<void, Re
     const problem = check(machineRecordSchema, machine);
     if (problem !== undefined) return err(`machines[${index}]${problem}`);
   }
-  const problem = brokenInvariant(value as ClusterState);
-  return problem === undefined ? ok(value as ClusterState) : err(problem);
+  const stored = value as ClusterState;
+  const problem = brokenInvariant(stored);
+  if (problem !== undefined) return err(problem);
+  const state = stateMigrations.dueAt(stored.format).reduce((before, apply) => apply(before), stored);
+  return ok({ ...state, format: Math.max(state.format, stateMigrations.format) });
 }
 
 export function validateMachineView(value: unknown): Result<MachineView> {
   const problem = problemOf(viewSchema, value);
-  return problem === undefined ? ok(value as MachineView) : err(problem);
+  if (problem !== undefined) return err(problem);
+  return ok(viewMigrations.dueAt(1).reduce((before, apply) => apply(before), value as MachineView));
 }
 
 /** Checks a value against a schema. Defaults are not filled in. The error names the field, and never contains its value. */

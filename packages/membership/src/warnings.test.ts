@@ -55,7 +55,10 @@ test("each problem has its warning, and a healthy cluster has none", () => {
   expect(codes([a, b, { ...c, report: undefined }])).toEqual(["machineMissing"]);
   expect(codes([a, b, machine("c", { gitSha: "bbbbbbbb" })])).toEqual(["mixedVersions"]);
   expect(codes([a], {}, -6_000)).toEqual(["clockSkew"]);
-  expect(codes([machine("a", { components: [{ name: "dns", isRunning: false, restarts: 3 }] })])).toEqual(["daemonFailing"]);
+  const problem = { code: "daemonFailing", text: "dns is not running on a" };
+  expect(codes([machine("a", { components: [{ name: "dns", isRunning: false, restarts: 3, problem }] })])).toEqual([
+    "daemonFailing",
+  ]);
   expect(codes([machine("a", { certificateExpiresAtMs: dayMs })], { caExpiresAtMs: dayMs })).toEqual([
     "caExpiry",
     "certificateExpiry",
@@ -119,7 +122,7 @@ test("a dropped master is reported only if it has volumes", () => {
 test("the repair of damaged ZooKeeper data replaces the general advice", () => {
   const a = machine("a", {
     warnings: [{ code: "zookeeperDamaged", text: "" }],
-    components: [{ name: "zookeeper", isRunning: false, restarts: 0 }],
+    components: [{ name: "zookeeper", isRunning: false, restarts: 0, problem: { code: "daemonFailing", text: "" } }],
   });
   const { warnings } = diagnose([a, { ...machine("b"), report: undefined }], { quorum: { isManaged: true, hasQuorum: false } });
   expect(warnings.map(({ code }) => code)).toEqual(["noQuorum", "zookeeperDamaged", "machineMissing"]);

@@ -202,11 +202,9 @@ function machineWarnings(
   }
   // A full disk comes before the failures that it causes.
   for (const { code, part, text } of report.warnings) warnings.push({ code, part, text: `${name}: ${text}` });
-  for (const { name: part, isRunning, lastError, problem } of report.components) {
+  for (const { name: part, problem } of report.components) {
     if (hasDamagedZooKeeper(report) && ["zookeeper", "master", "marathon"].includes(part)) continue; // A restart would not help.
-    // Releases before 0.4.0 report no `problem`.
-    const text = `${part} is not running on ${name}${lastError === undefined ? "" : `: ${lastError}`}`;
-    if (problem || !isRunning) warnings.push(problem ?? { code: "daemonFailing", part, text });
+    if (problem) warnings.push(problem);
   }
   return warnings;
 }

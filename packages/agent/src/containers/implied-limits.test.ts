@@ -42,6 +42,7 @@ function recovered(world: World, key: string, stored: Partial<ContainerSpec>): C
   const { header, message } = decodeRecord(world.store.get(key) ?? new Uint8Array());
   const old = header as { spec: ContainerSpec };
   world.store.set(key, encodeRecord({ ...old, spec: { ...old.spec, ...stored } }, message));
+  world.store.delete("format");
   return world.crash().up().of("recoverContainers").at(-1)?.containers[0];
 }
 

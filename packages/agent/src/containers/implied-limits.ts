@@ -1,7 +1,4 @@
-/**
- * Some resources are allocated by default, without the user asking for them. They count for placement, but are not limits. These
- * functions also apply to recovered containers, whose specs an older release may have stored with such a limit.
- */
+/** Some resources are allocated by default, without the user asking for them. They count for placement, but are not limits. */
 import { type ContainerVolume, taskPropertiesOf, volumeLimitMiB } from "@mesolite/base";
 import { scalarTotal, isPersistentVolume } from "@mesolite/resources";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";

@@ -6,8 +6,6 @@ import { isOpen } from "../state/executor-table.ts";
 import { taskIdOf } from "../state/task-run.ts";
 import { readStore } from "./read-store.ts";
 
-export { adoptedKey } from "../store/store-keys.ts";
-
 export interface CheckpointSummary {
   readonly info: AgentInfo | undefined;
   readonly bootId: string | undefined;

@@ -1,7 +1,6 @@
-import { type ContainerSpec, err, errorMessage, must, ok, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, errorMessage, formatOf, migrateStore, must, ok, type Put, type Result } from "@mesolite/base";
 import { AgentInfo, decodeUtf8, internal, Operation } from "@mesolite/wire";
 import type { CompletedHeader } from "../sandboxes/sandbox-gc.ts";
-import { summarizeSandbox } from "../sandboxes/sandbox-summary.ts";
 import type { Drain, GcEntry, OperationRecord, PendingUpdate, UpdateStream } from "../state/agent-state.ts";
 import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
@@ -11,13 +10,14 @@ import { type CheckpointedResources, noCheckpointedResources } from "../state/ch
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { decodeDrain, decodeCheckpointedResources } from "../store/agent-checkpoint.ts";
-import { decodeCompletedExecutor, decodeExecutor } from "../store/executor-checkpoint.ts";
+import { decodeCompleted, decodeExecutor } from "../store/executor-checkpoint.ts";
 import { decodeRecord } from "../store/record-codec.ts";
-import { adoptedKey, agentInfoKey, bootIdKey, drainKey, checkpointedResourcesKey } from "../store/store-keys.ts";
-import { decodeTask, withValidUuid } from "../store/task-checkpoint.ts";
+import { agentInfoKey, bootIdKey, drainKey, checkpointedResourcesKey } from "../store/store-keys.ts";
+import { decodeTask } from "../store/task-checkpoint.ts";
 import { newestShown } from "../tasks/completion.ts";
 import { isRemovalKill } from "../tasks/kill-policy.ts";
 import { firstRetryMs, streamKey } from "../updates/task-updates.ts";
+import { migrations } from "./migrations.ts";
 
 /** The decoded contents of the store. */
 export interface Recovered {
@@ -30,13 +30,18 @@ export interface Recovered {
   readonly operations: ReadonlyMap<string, OperationRecord>;
   /** Oldest first. */
   readonly gc: readonly GcEntry[];
+  /** The writes of the migrations. */
+  readonly migrated: readonly Put[];
 }
 
 /**
  * Decodes the store. An unreadable key is an error that names the key, because skipping it could lose track of a running
  * container.
  */
-export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentConfig): Result<Recovered> {
+export function readStore(stored: ReadonlyMap<string, Uint8Array>, config: AgentConfig): Result<Recovered> {
+  const tooNew = migrations.problemWith(formatOf(stored));
+  if (tooNew !== undefined) return err(tooNew);
+  const { contents: store, puts: migrated } = migrateStore(migrations, stored);
   const identity: Identity = { info: undefined, bootId: undefined, kept: noCheckpointedResources, drain: undefined };
   const reader: Reader = {
     store,
@@ -62,7 +67,8 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
     frameworks: reader.frameworks,
     streams: streamsOf(reader),
     operations: reader.operations,
-    gc: reader.completed.map((completed) => withSummary(reader, completed)),
+    gc: reader.completed.map(({ entry }) => entry),
+    migrated,
   });
 }
 
@@ -89,7 +95,7 @@ function readKey(reader: Reader, key: string, value: Uint8Array): void {
     case "agent":
       return readIdentity(reader.identity, key, value);
     case "frameworks":
-      return key === adoptedKey ? undefined : readFramework(reader, first, value);
+      return readFramework(reader, first, value);
     case "hosts":
       return readExecutor(reader, first, value);
     case "tasks":
@@ -139,23 +145,15 @@ function readTask(reader: Reader, key: string, frameworkId: string, runBytes: Ui
 function readUpdate(reader: Reader, frameworkId: string, taskId: string, sequence: number, value: Uint8Array): void {
   const key = streamKey(frameworkId, taskId);
   const stream = reader.pending.get(key) ?? { frameworkId, taskId, updates: [] };
-  const update = withValidUuid(internal.StatusUpdate.decode(value));
-  stream.updates.push({ sequence, update: { ...update, status: withValidUuid(update.status) } });
+  stream.updates.push({ sequence, update: internal.StatusUpdate.decode(value) });
   reader.pending.set(key, stream);
 }
 
 function readCompleted(reader: Reader, key: string, frameworkId: string, value: Uint8Array): void {
   const { header, message } = decodeRecord(value);
   const { path, completedAtMs, summary } = header as CompletedHeader;
-  const executor = message.length === 0 ? undefined : readDetails(frameworkId, message, reader.config);
+  const executor = message.length === 0 ? undefined : decodeCompleted(frameworkId, message, reader.config.workDir);
   reader.completed.push({ entry: { path, completedAtMs, key, removing: false, summary }, frameworkId, executor });
-}
-
-function readDetails(frameworkId: string, bytes: Uint8Array, { workDir }: AgentConfig): SandboxOwner {
-  const { header, message } = decodeRecord(bytes);
-  const { infoLength, executorLength } = header as { infoLength: number; executorLength?: number };
-  if (executorLength !== undefined) return decodeCompletedExecutor(frameworkId, executorLength, message, workDir);
-  return decodeTask(frameworkId, message.slice(0, infoLength), message.slice(infoLength), workDir);
 }
 
 function addCompleted(reader: Reader): void {
@@ -165,12 +163,6 @@ function addCompleted(reader: Reader): void {
     if (!framework || !executor) continue;
     framework.completedExecutors = newestShown([...framework.completedExecutors, executor], reader.config);
   }
-}
-
-/** Earlier releases stored no summary. It can be derived as long as the executor's details are stored. */
-function withSummary({ frameworks }: Reader, { entry, frameworkId, executor }: Reader["completed"][number]): GcEntry {
-  const framework = frameworks.get(frameworkId);
-  return entry.summary || !executor || !framework ? entry : { ...entry, summary: summarizeSandbox(executor, framework.info) };
 }
 
 function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {

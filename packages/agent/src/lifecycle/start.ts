@@ -1,4 +1,4 @@
-import { Random } from "@mesolite/base";
+import { formatKey, Random } from "@mesolite/base";
 import { firstResourceVersion, withCheckpointed } from "@mesolite/resources";
 import { AgentInfo, encodeUtf8 } from "@mesolite/wire";
 import { terminateCustom } from "../executors/custom/shutdown.ts";
@@ -75,7 +75,13 @@ export function initialize(event: AgentStarted, nowMs: number): StartResult {
       effects: [exit(insufficientResourcesMessage(fits.error))],
     };
   const recovered = change === undefined ? store.value : { ...emptyStore, kept, gc: store.value.gc };
-  const turn: Turn = { state: newState(event, nowMs, random, recovered), nowMs, random, effects: [], puts: [] };
+  const turn: Turn = {
+    state: newState(event, nowMs, random, recovered),
+    nowMs,
+    random,
+    effects: [],
+    puts: [...store.value.migrated],
+  };
   if (change !== undefined) startAsNewAgent(turn, event, `${rebooted ? "the machine rebooted and " : ""}${change}`, store.value);
   else if (recovered.info?.id) turn.effects.push({ kind: "showIdentity", agentId: recovered.info.id.value });
   saveIdentity(turn, event, recovered);
@@ -94,6 +100,7 @@ const emptyStore: Recovered = {
   streams: new Map(),
   operations: new Map(),
   gc: [],
+  migrated: [],
 };
 
 function insufficientResourcesMessage(problem: string): string {
@@ -169,7 +176,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
 function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
   log(turn, "warn", `Registering as a new agent because ${why}`);
   for (const key of event.recovered.keys())
-    if (!isCompletedKey(key) && key !== checkpointedResourcesKey) put(turn, key, undefined);
+    if (!isCompletedKey(key) && key !== checkpointedResourcesKey && key !== formatKey) put(turn, key, undefined);
   for (const framework of old.frameworks.values()) {
     for (const owner of executorsOf(framework)) {
       const summary = summarizeAbandoned(framework, owner, turn.nowMs);

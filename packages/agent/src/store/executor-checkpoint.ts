@@ -1,14 +1,13 @@
 import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
 import { agent, ExecutorInfo } from "@mesolite/wire";
-import { groupDiskLimitMiB } from "../containers/implied-limits.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { replaceExecutor } from "../state/executor-table.ts";
-import { sandboxOf, withSandbox } from "../state/sandbox-path.ts";
+import { sandboxOf, type SandboxOwner, withSandbox } from "../state/sandbox-path.ts";
 import type { ContainerPhase, KillIntent, TaskRecord } from "../state/task-run.ts";
 import { put, type Turn } from "../state/turn.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
 import { executorKey } from "./store-keys.ts";
-import { withValidUuid } from "./task-checkpoint.ts";
+import { decodeTask } from "./task-checkpoint.ts";
 import { taskMessage } from "./task-message.ts";
 
 /** The stored fields of an executor other than its ExecutorInfo. */
@@ -57,7 +56,6 @@ export function decodeExecutor(frameworkId: string, bytes: Uint8Array, workDir: 
   const info = ExecutorInfo.decode(message);
   const executor: ExecutorRecord = {
     ...kept,
-    ...(kept.kind === "default" && kept.spec && { spec: { ...kept.spec, diskMiB: groupDiskLimitMiB(info, kept.spec.diskMiB) } }),
     frameworkId,
     executorId: info.executor_id.value,
     info,
@@ -76,7 +74,15 @@ export function encodeCompletedExecutor(executor: ExecutorRecord, workDir: strin
   return encodeRecord({ executorLength: record.length }, bytes);
 }
 
-export function decodeCompletedExecutor(
+/** Decodes the details of a completed executor or command task. */
+export function decodeCompleted(frameworkId: string, bytes: Uint8Array, workDir: string): SandboxOwner {
+  const { header, message } = decodeRecord(bytes);
+  const { infoLength, executorLength } = header as { infoLength: number; executorLength?: number };
+  if (executorLength !== undefined) return decodeCompletedExecutor(frameworkId, executorLength, message, workDir);
+  return decodeTask(frameworkId, message.slice(0, infoLength), message.slice(infoLength), workDir);
+}
+
+function decodeCompletedExecutor(
   frameworkId: string,
   executorLength: number,
   bytes: Uint8Array,
@@ -87,7 +93,7 @@ export function decodeCompletedExecutor(
     info: task.user === undefined ? task : { ...task, command: { user: task.user } },
     frameworkId,
     state,
-    statuses: statuses.map(withValidUuid),
+    statuses,
   }));
   return { ...decodeExecutor(frameworkId, bytes.slice(0, executorLength), workDir), completedTasks };
 }

@@ -10,9 +10,6 @@ export const bootIdKey = "agent/boot_id";
 /** The reservations and volumes. They belong to the host, so this key is kept when the agent gets a new ID. */
 export const checkpointedResourcesKey = "agent/resources";
 
-/** This release skips the record. Earlier ones cannot decode it, so they print the key and exit before they touch a container. */
-export const adoptedKey = "frameworks/ (this work directory was adopted by a managed machine; do not use or delete it)";
-
 /** The drain in progress. */
 export const drainKey = "agent/drain";
 

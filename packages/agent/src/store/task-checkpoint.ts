@@ -1,8 +1,6 @@
-import { type ContainerNetwork, type ContainerSpec, toValidUuid } from "@mesolite/base";
+import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
 import { Task, TaskInfo } from "@mesolite/wire";
 import { checkEnvironment } from "../containers/check-probe.ts";
-import { withoutImpliedSizes } from "../containers/implied-limits.ts";
-import { withFilesId } from "../containers/with-files-id.ts";
 import { withSandbox } from "../state/sandbox-path.ts";
 import type { ContainerPhase, KillIntent, TaskRecord, TaskRun, TaskRunKind } from "../state/task-run.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
@@ -86,21 +84,11 @@ export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint
 
 /** Returns the fields needed to recover, relaunch and check a container that has not terminated. */
 function recoveryFields(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spec" | "checkEnvironment"> {
-  const current = { ...withFilesId(spec, task), volumes: withoutImpliedSizes(spec.volumes, task) };
-  return { spec: current, checkEnvironment: checkEnvironment(task, spec) };
-}
-
-/**
- * Converts a stored UUID to a valid one. Earlier releases stored the UUID of an executor's update unchanged, even if it was not
- * valid.
- */
-export function withValidUuid<T extends { readonly uuid?: Uint8Array | undefined }>(stored: T): T {
-  return stored.uuid ? { ...stored, uuid: toValidUuid(stored.uuid) } : stored;
+  return { spec, checkEnvironment: checkEnvironment(task, spec) };
 }
 
 function taskRecord(info: TaskInfo, frameworkId: string, executorId: string | undefined, task: Task): TaskRecord {
-  const { state } = task;
-  const statuses = (task.statuses ?? []).map(withValidUuid);
+  const { state, statuses = [] } = task;
   // Assume that the latest status has been forwarded and acknowledged. Pending updates, if there are any, are read from separate
   // records.
   const newest = statuses.at(-1);

@@ -1,6 +1,6 @@
 /**
- * Marathon 0.4.0 and earlier let the engine generate the host name of a Compose service. The agent reports that name, so that the
- * replica keeps it. It is a label of the network, because the master repeats those when a newer Marathon reconciles.
+ * The engine generates a host name for a Compose service that was launched without one. The agent reports that name, so that the
+ * replica keeps it. It is a label of the network, because the master repeats those when Marathon reconciles.
  */
 import { networkLabels, taskPropertiesOf } from "@mesolite/base";
 import type { TaskRun } from "../state/task-run.ts";

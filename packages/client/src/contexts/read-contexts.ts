@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve } from "node:path";
+import { Migrations } from "@mesolite/base/migrations";
 import { type Context, contextProblem, isObject, localName, machineName, type StoredContext } from "./context.ts";
 
 /** A context is missing, unreadable or invalid. The message says what to do. */
@@ -13,7 +14,9 @@ export interface ContextFile {
   readonly contexts: ReadonlyMap<string, StoredContext>;
 }
 
-export const contextFileFormat = 1;
+type Document = Readonly<Record<string, unknown>>;
+const migrations = new Migrations<(file: Document) => Document>("The file", []);
+export const contextFileFormat = migrations.format;
 
 /** Returns undefined if the environment names no directory, as in a system service. */
 export function contextFilePath({ XDG_CONFIG_HOME: config, HOME, USERPROFILE } = process.env): string | undefined {
@@ -56,10 +59,11 @@ function parse(text: string, path: string): ContextFile {
   } catch {
     throw invalid("it is not valid JSON"); // The parser's message could quote a password.
   }
-  if (!isObject(file) || !isObject(file["contexts"])) throw invalid('expected an object with the field "contexts"');
-  const { current, contexts, format: found = contextFileFormat } = file;
-  if (found !== contextFileFormat)
+  const { format = 1, ...stored } = isObject(file) ? file : {};
+  if (typeof format !== "number" || migrations.problemWith(format) !== undefined)
     throw new ContextError(`${path} was written by a newer release of Mesolite. Upgrade this installation`);
+  const { current, contexts } = migrations.dueAt(format).reduce<Document>((before, apply) => apply(before), stored);
+  if (!isObject(contexts)) throw invalid('expected an object with the field "contexts"');
   if (current !== undefined && typeof current !== "string") throw invalid('"current" must be a string');
   for (const [name, context] of Object.entries(contexts)) {
     const isReference = isObject(context) && typeof context["machineDir"] === "string";

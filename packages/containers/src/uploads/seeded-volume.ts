@@ -218,7 +218,7 @@ export class SeededVolume {
 
   async #record(): Promise<SeedRecord | undefined> {
     const text = await readFile(`${this.#notes}/files.json`, "utf8").catch(ignoreMissing);
-    // 0.4.0 stored an empty record for a moved volume in which a task had changed any file.
+    // An empty record says nothing about the files.
     return text === undefined || text === "{}" ? undefined : (JSON.parse(text) as SeedRecord);
   }
 

@@ -10,7 +10,7 @@ const ownLabels: ReadonlySet<string> = new Set([confinedLabel, containerUserLabe
 
 /**
  * Sets the user, labels and limits of a task or executor. `command.user` is always one of the policy's users, because it owns
- * the sandbox and fetches the URIs. Another user inside the container is passed in a label, which an agent before 0.4.0 ignores.
+ * the sandbox and fetches the URIs. Another user inside the container is passed in a label.
  * @param accesses as for `deniedAccess`
  */
 export function confineTask<T extends Launch>(

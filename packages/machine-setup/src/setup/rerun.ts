@@ -115,7 +115,7 @@ function planStart(
   const { config } = identity;
   const role = goal.command === "init" ? "master" : (token?.role ?? config.role);
   const machine = { ...wanted, role };
-  // A release before 0.4.0 records a recovery as a removal, which only the masters can correct.
+  // Only the masters know whether a recovery has dropped the machine, in which case it may return.
   if (config.isRemoved && situation.standing !== "dropped" && situation.standing !== "moved")
     throw new StartError(removedRefusal(config).message);
   if (role === "master" && config.role === "agent") throw mismatch(identity, "so it cannot become a master");
@@ -167,7 +167,7 @@ async function planRestore(
   const summary = await backup.summary();
   if (summary && summary.clusterId !== config.clusterId) throw mismatch(identity, "and the backup is of another cluster");
   const others = situation.masters.filter(({ id }) => id !== config.id);
-  // Releases before 0.4.0 do not record a restore. They create the first master of the restored cluster after the backup.
+  // Without a record of the restore, the first master of a restored cluster shows by having joined after the backup.
   const isOldestMaster = config.role === "master" && others.every(({ joinedAtMs }) => joinedAtMs >= config.joinedAtMs);
   const isRepeated = last
     ? last.path === backup.path || last.createdAtMs === summary?.createdAtMs

@@ -56,7 +56,7 @@ function lostRulesOf(definition: Readonly<Record<string, unknown>>): readonly Lo
   return found;
 }
 
-/** Releases before 0.4.0 ignored such a field with a warning. Their definitions stay valid while they open nothing more. */
+/** A definition that was accepted with a warning about such a field stays valid while it opens nothing more. */
 function firstNewUse(
   state: MarathonState,
   id: string,
@@ -66,7 +66,7 @@ function firstNewUse(
 ): LostRule | undefined {
   const [app, sent] = [state.root.apps.get(id), readRawApp({ expose })];
   if (!app || !sent.ok || !isSameJson(sent.value.expose, (app.pod ?? app).expose)) return rules[0];
-  // They kept no warning for the apps of a group, and dropped it when an app was scaled.
+  // Until `accessRulesCheckedAfter`, no warning was kept for the apps of a group, or after an app was scaled.
   const { lastConfigChangeAt, lastScalingAt } = app.versionInfo;
   if (lastConfigChangeAt <= state.accessRulesCheckedAfter && (isInGroup || lastScalingAt > lastConfigChangeAt))
     return rules.find(({ isEmpty }) => isEmpty);

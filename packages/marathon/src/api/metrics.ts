@@ -53,7 +53,7 @@ function gauges(state: MarathonState, nowMs: number, process: ProcessView | unde
     "service-watchers.active": state.services.watchers.size,
     "health-checks.active": state.health.inFlight.size,
     ...(process && { "http.requests.active": process.openRequests }),
-    "uptime.seconds": Math.floor(leadsMs / 1000), // Mesolite's first release reported this metric as "uptime.seconds".
+    "uptime.seconds": Math.floor(leadsMs / 1000), // A second name, which dashboards may use.
   };
   const seconds = { uptime: process?.upMs ?? leadsMs, "leadership.duration": leadsMs };
   return [

@@ -39,7 +39,7 @@ export function withSuccessors(state: MarathonState, app: App, successors: Reado
     if (persistent && container.volumes.some((other) => other.hostPath?.split("/")[0] === key)) return [];
     return { ...volume, named: { ...settingsOf(state, name, app.id), subPath: below.join("/") || undefined } };
   });
-  // Replicas must not share the data of one instance. A CLI of release 0.4.0 also scales the app to 0 for its copy.
+  // Replicas must not share the data of one instance. A client that makes the copy itself scales the app to 0 for it.
   const instances = first.copiedFrom ? Math.min(app.instances, 1) : 1;
   const moved = { ...app, instances, container: { ...container, volumes } };
   return isResident(moved) ? moved : inRole({ ...moved, residency: undefined }, first.role);

@@ -57,7 +57,7 @@ export function settleSecretsOfStopped(
   }
 }
 
-/** Marathon 0.4.0 ignores pending values, and ends their deployments with the old ones. */
+/** A restore keeps the current secrets, but not the deployments that their pending values await. */
 export function discardAbandonedSecrets(turn: Turn): void {
   discardPending(
     turn,

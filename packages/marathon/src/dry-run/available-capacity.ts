@@ -24,8 +24,8 @@ interface AgentCapacity {
   readonly offer: Offer;
   /** The agent's total resources. */
   readonly total: Amounts;
-  /** The resources that tasks and executors hold. Absent if the master is too old to report them. */
-  readonly used?: Amounts | undefined;
+  /** The resources that tasks and executors hold. */
+  readonly used: Amounts;
 }
 
 /** An agent in a simulated deployment. */
@@ -33,7 +33,7 @@ export interface SimulatedAgent {
   /** The offer at the start of the simulation. `left` has the remaining resources. */
   readonly offer: Offer;
   readonly total: Amounts;
-  readonly used?: Amounts | undefined;
+  readonly used: Amounts;
   left: readonly Resource[];
 }
 

@@ -29,9 +29,7 @@ export interface Instance {
   readonly replica?: number | undefined;
   /** When the instance entered its current condition. */
   readonly sinceMs: number;
-  /**
-   * When an instance with persistent volumes was last stopped. Absent in records from older releases and from Apache Marathon.
-   */
+  /** When an instance with persistent volumes was last stopped, if that is known. Apache Marathon does not record it. */
   readonly stoppedAtMs?: number;
   /** The creation time, which is used to sort instances by age if they have never run. */
   readonly createdAtMs: number;

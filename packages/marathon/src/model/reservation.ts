@@ -20,7 +20,7 @@ export interface ReservedVolume {
   readonly originId?: string | undefined;
   /** When an operation created the volume. It is always later than that of the volume that it replaces. */
   readonly copiedAtMs?: number | undefined;
-  /** Absent in records of older releases and of Apache Marathon. */
+  /** Absent if it is unknown, as in the records of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
   /**
    * Set while it is unknown whether the volume was really created. This applies to a volume that was added to an already

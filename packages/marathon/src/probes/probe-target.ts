@@ -25,7 +25,7 @@ export function probeTarget(
   return { host, port: ports.containerPort, isOnNetwork: true, ...(fallback && { fallback }) };
 }
 
-/** An agent before 0.4.0 forwards any address that an executor reports, and the subnet of a removed machine is assigned again. */
+/** The subnet of a removed machine is assigned again. */
 function isForeign({ config: { network }, agents }: MarathonState, { agent }: Instance, address: string): boolean {
   const ip = agents.byId.get(agent?.agentId ?? "")?.ip;
   if (!network || ip === undefined) return false;

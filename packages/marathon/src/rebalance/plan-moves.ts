@@ -97,15 +97,6 @@ function loadOf({ total }: SimulatedAgent, used: readonly number[]): number {
   return Math.max(0, ...loadResources.map((name, i) => (total[name] ? (used[i] ?? 0) / total[name] : 0)));
 }
 
-/** The estimate for a master before 0.1.0 of 2026-12-29 is too high while another framework holds an offer. */
-function usedAmount({ used, total, left }: SimulatedAgent, name: string): number {
-  if (used) return used[name] ?? 0;
-  return left.reduce(
-    (sum, one) => (one.name === name && !one.revocable ? sum - (one.scalar?.value ?? 0) : sum),
-    total[name] ?? 0,
-  );
-}
-
 function plus(used: readonly number[], size: readonly number[], instances: 1 | -1): number[] {
   return used.map((amount, i) => amount + instances * (size[i] ?? 0));
 }
@@ -131,7 +122,7 @@ class Planner {
     for (const capacity of simulatedAgentsOf(capacities)) {
       const agent = agentOfOffer(capacity.offer);
       if (evacuations.has(agent.agentId)) continue;
-      const used = loadResources.map((name) => usedAmount(capacity, name));
+      const used = loadResources.map((name) => capacity.used[name] ?? 0);
       const site: Site = { agent, capacity, used, load: loadOf(capacity, used), occupants: new Set() };
       this.#sites.push(site);
       this.#byAgent.set(agent.agentId, site);

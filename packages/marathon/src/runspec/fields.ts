@@ -25,7 +25,7 @@ export function definitionOf<T extends Table>(table: T, sent: Parsed<T> & object
   return definition;
 }
 
-/** Fills in the defaults of fields that were added after an older release stored the definition. */
+/** Fills in the defaults of fields that a stored definition lacks, so that a new field needs no migration. */
 export function withNewFields<T extends Table>(table: T, stored: Infer<T> & object): Infer<T> {
   const definition: Record<string, unknown> = { ...(stored as object) };
   for (const [name, { annotations }] of Object.entries(table.fields)) definition[name] ??= annotations.default;

@@ -8,8 +8,7 @@ import type { Turn } from "../turn.ts";
 /** Resumes the readiness checks and kills of the previous leader. Each drain gets its full `drainSeconds` again. */
 export function resumeEndpoints(turn: Turn): void {
   const { services, instances } = turn.state;
-  // A record can outlive its task if a release before 0.1.0 of 2026-12-29, which does not know the records, has been the leader
-  // in between.
+  // A record outlives its task if an operator has deleted the instances from the store.
   const instanceOf = ({ instanceId, taskId }: EndpointRecord): Instance | undefined => {
     const instance = instances.get(instanceId);
     return instance?.task?.id === taskId && hasLiveTask(instance) ? instance : undefined;

@@ -54,7 +54,7 @@ export function countersByName({ byTaskState, ...counters }: Counters): Record<s
     `mesos.task-updates.${state.toLowerCase().replaceAll("_", "-")}`,
     count,
   ]);
-  // Mesolite's first release used the name "deployments.started", which dashboards may still use.
+  // "deployments.started" is a second name, which dashboards may use.
   return { ...counters, "deployments.started": counters.deployments, ...Object.fromEntries(updates) };
 }
 

@@ -15,10 +15,8 @@ export function pendingCopies(state: MarathonState, { copies = [] }: DeploymentP
   return copies.filter((copy) => !hasSwitched(state, copy));
 }
 
-export function hasSwitched(state: MarathonState, { to, from, operationId }: ReleaseCopy): boolean {
-  // A leader of release 0.4.0 switches without recording the origin.
-  const step = volumeOperationOf(state, operationId)?.step;
-  return state.volumes.named.get(to)?.copiedFrom?.version === from.version || step === "starting" || step === "done";
+export function hasSwitched(state: MarathonState, { to, from }: ReleaseCopy): boolean {
+  return state.volumes.named.get(to)?.copiedFrom?.version === from.version;
 }
 
 /** Returns the pending copies of the deployment that changes an app. */

@@ -9,7 +9,7 @@ export interface ReleaseRecord extends Release {
   readonly previous?: number | undefined;
   /** The unfinished deployments of its apps. They may include that of an earlier release. */
   readonly awaits: readonly string[];
-  /** When its last deployment ended. Absent if it had none, and in the records of release 0.4.0. */
+  /** When its last deployment ended. Absent if it had none, or if the time is unknown. */
   readonly endedAtMs?: number | undefined;
 }
 

@@ -23,7 +23,7 @@ export class VersionAuthors {
     for (const version of stored) this.retain(version);
   }
 
-  /** Returns undefined for a change by Marathon itself or by an unauthenticated client, and for one from an older release. */
+  /** Returns undefined for a change by Marathon itself or by an unauthenticated client, and if no author was recorded. */
   of(version: string): string | undefined {
     return this.#byVersion.get(version)?.principal;
   }

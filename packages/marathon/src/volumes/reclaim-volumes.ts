@@ -10,7 +10,7 @@ import { volumesOfInstance } from "../state/volume-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { addVolumes } from "./reserve-operations.ts";
 
-/** For records of older releases, which have no size. */
+/** For records without a size. */
 const defaultSizeMiB = 1_024;
 
 /** @returns whether the offer was used */

@@ -1,7 +1,10 @@
+import { Migrations, type StoreMigration } from "@mesolite/base";
 import { type DrainInfo, quota, registry, WeightInfo } from "@mesolite/wire";
 import type { AgentDrain } from "../state/agent.ts";
 import { machineKey } from "../state/maintenance.ts";
 import type { MasterState } from "../state/master-state.ts";
+
+export const migrations = new Migrations<StoreMigration>("The master's registry", []);
 
 /**
  * Loads the registry. A value that cannot be decoded throws a WireError and stops the master, because continuing would silently

@@ -24,8 +24,8 @@ export function recoveryPassphrases(keys: ClusterKeys): string {
 }
 
 export const unsignedWarning =
-  "This backup has no signature, as those before version 0.4.0, so changes to the file cannot be detected. Check its users and apps";
-/** Follows the JSON of the keys, where releases before 0.4.0 ignore it. It shows that a signature was removed. */
+  "This backup has no signature, so changes to the file cannot be detected. Check its users and apps";
+/** Follows the JSON of the keys. It shows that a signature was removed. */
 const signedMark = "\n";
 
 /** @param passphrase the default is the recovery passphrase @param encryptsAll otherwise only the keys are encrypted */

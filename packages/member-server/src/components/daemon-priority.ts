@@ -58,7 +58,7 @@ export class DaemonPriority {
     await this.#attempt("disk", () => setIoClass(pid, "realtime"));
   }
 
-  /** Undoes `raise`. After a rollback, this process may start a release before 0.5.0, whose tasks would inherit the priority. */
+  /** Undoes `raise`. This process may then start another version, which must begin in the original cgroup. */
   async restore(pid: number): Promise<void> {
     tryWrite(`/proc/${pid}/oom_score_adj`, 0);
     await setIoClass(pid, "none").catch(() => {});

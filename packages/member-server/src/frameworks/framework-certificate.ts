@@ -11,8 +11,8 @@ let waiting = 0;
 const maxWaiting = 20;
 
 /**
- * Issues a certificate for no real host, so it fails every check for a master, an agent or a ZooKeeper server, also before
- * 0.4.0. It grants no access, and libmesos cannot reload it, so it is valid as long as the CA.
+ * Issues a certificate for no real host, so it fails every check for a master, an agent or a ZooKeeper server.
+ * It grants no access, and libmesos cannot reload it, so it is valid as long as the CA.
  * @throws ClusterError `tooManyRequests`
  */
 export async function issueFrameworkCertificate(ca: KeyPair): Promise<KeyPair> {

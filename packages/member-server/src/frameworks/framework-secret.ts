@@ -20,7 +20,7 @@ export function frameworkSecret(
   user: PasswordVerifiers & Pick<UserRecord, "secretSalt">,
   generation: RootKey = keys,
 ): string {
-  // A master before 0.4.0 keeps the old salt when it resets a password.
+  // The salt counts only if the current password was derived from it.
   return secretOf(generation, saltUnder(knownKeys(keys), user) ?? user.passwordSha256 + (user.secretSalt ?? ""));
 }
 

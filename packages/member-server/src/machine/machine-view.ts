@@ -55,7 +55,7 @@ export function peersDigest({ network }: MachineView): string | undefined {
   return network && digests.get(network.peers);
 }
 
-/** A stored view may be from a release without these fields. The masters then have them at the same revision. */
+/** A stored view may lack these fields. The masters then have them at the same revision. */
 export function isCompleteView({ addresses, settings, network }: MachineView): boolean {
   return addresses !== undefined && settings !== undefined && network !== undefined;
 }

@@ -55,7 +55,7 @@ function pinnedJarsIn(directory: string): string[] | undefined {
 export async function withOwnJars(dir: string, found: ZooKeeperInstallation): Promise<ZooKeeperInstallation> {
   if (!found.classpath.every((jar) => pinnedJars.some(({ name }) => name === basename(jar)))) return found;
   try {
-    // This also corrects the mode of the jars that releases up to 0.4.0 have downloaded.
+    // This also corrects the mode of the jars that are already there.
     for (const jar of found.classpath) await storeJar(releaseDirOf(dir), basename(jar), await readFile(jar));
   } catch {
     // The server must also start on a full disk.

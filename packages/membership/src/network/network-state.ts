@@ -1,4 +1,4 @@
-/** The stored form of the cluster network. Releases before 0.4.0 keep these fields without reading them. */
+/** The stored form of the cluster network. */
 import { type Infer, linkRequestSchema } from "@mesolite/api";
 import { array, boolean, integer, object, string } from "@mesolite/api/schema";
 
@@ -10,7 +10,7 @@ export type LinkRecord = Infer<typeof linkRecordSchema>;
 
 export const networkStateSchema = object({
   range: cidr.optional(),
-  /** The value of `network.isolation` while it is not set. False in a cluster from an earlier release. */
+  /** The value of `network.isolation` while it is not set. */
   isolatesByDefault: boolean(),
   isReady: boolean(),
   /** No machine has ever had this slot or a later one. */

@@ -12,7 +12,7 @@ type Change = Result<ClusterState, Refusal>;
 export type UsageSurvey = ReadonlyMap<string, AddressUsage>;
 
 export function networkOf({ network }: ClusterState): NetworkState {
-  return network ?? { ...newNetwork, isolatesByDefault: false };
+  return network ?? newNetwork;
 }
 
 export function subnetOf({ network }: ClusterState, { link }: MachineRecord): string | undefined {

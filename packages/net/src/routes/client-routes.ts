@@ -36,7 +36,7 @@ const proxied: Dial = async (to, signal) => {
   return proxy ? (await import("./proxies.ts")).proxyTunnel(proxy, url, signal) : direct(to, signal);
 };
 
-/** Releases up to 0.4.0 ignored the proxy, so `no_proxy` may lack a cluster that only a direct connection reaches. */
+/** `no_proxy` often lacks a cluster that only a direct connection reaches. */
 const proxiedOrDirect = firstRoute([proxied, direct], headStartMs.proxy);
 
 /** Honours `https_proxy` and `no_proxy`. */
@@ -65,7 +65,7 @@ export function dialWithGateways({ urls, authorization, isOutside }: Gateways, t
     throw tunnelError(status, addressOf(gateway), addressOf(to));
   });
   const tunnel = firstRoute(tunnels, headStartMs.gateway);
-  // A Marathon before 0.5.0 has no tunnels, and none leads to a server outside the cluster.
+  // No tunnel leads to a server outside the cluster.
   const fromOutside: Dial = (to, signal) =>
     tunnel(to, signal).catch((error: Error) =>
       error instanceof DestinationError || signal.aborted

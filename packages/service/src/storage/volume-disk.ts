@@ -84,7 +84,7 @@ export class VolumeDisk {
       if (!existsSync(this.oldCopy)) await rename(this.mountPoint, this.oldCopy);
       await chmod(this.oldCopy, 0o700);
       await mkdir(this.mountPoint, { recursive: true });
-      // With these dangling links, not even a release before 0.5.0 can create a volume below the mount.
+      // With these dangling links, no program can create a volume below the mount.
       for (const link of ["roles", "transfers"].map((name) => `${this.mountPoint}/${name}`)) {
         await rm(link, { force: true });
         await symlink("the-volume-disk/is-not-mounted", link);

@@ -128,7 +128,8 @@ describe("a custom executor", () => {
       const stored = Buffer.from(value).toString("latin1").replaceAll("\x11".repeat(16), "\xff".repeat(16));
       world.store.set(key, Buffer.from(stored, "latin1"));
     }
-    world.crash().up();
+    world.store.delete("format");
+    world.crash().up().crash().up();
     const [task] = must(world.sent("ReregisterSlaveMessage").at(-1)?.tasks, "tasks");
     const { uuid, status: sent } = must(world.sent("StatusUpdateMessage").at(-1), "an update").update;
     const all = [uuid, sent.uuid, task?.status_update_uuid, task?.statuses?.at(-1)?.uuid];

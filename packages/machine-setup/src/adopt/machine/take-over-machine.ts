@@ -1,7 +1,6 @@
 /** Hands the files of the stopped daemons to the managed ones. Each step can be repeated. */
 import { cpSync, existsSync, lstatSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { silentLog, StartError } from "@mesolite/runtime";
-import { openStore } from "@mesolite/service";
+import { StartError } from "@mesolite/runtime";
 import { type AdoptionMark, adoptionMarkFile } from "@mesolite/service/adoption-mark";
 import {
   type AdoptedAgent,
@@ -32,29 +31,15 @@ export async function takeOverMachine(survey: MachineSurvey, { layout }: Pick<Su
   for (const dir of markedDirs(survey)) await writeFileAtomically(adoptionMarkFile(dir), JSON.stringify(mark), 0o644);
   for (const name of ["dns", "proxy"] as const) copyState(flagsOf(survey, name)["work_dir"], layout.workDir(name));
   if (upDir !== undefined) suspendUpClaim(upDir, true);
-  if (!agent) return;
-  await markCheckpoint(agent, true);
-  await takeOverAgent(survey, agent, layout);
+  if (agent) await takeOverAgent(survey, agent, layout);
 }
 
 export async function releaseMachine(survey: MachineSurvey, { layout }: Pick<SurveyRequest, "layout">): Promise<void> {
   const { agent } = survey;
-  if (agent && existsSync(adoptionMarkFile(`${agent.workDir}/meta`))) await markCheckpoint(agent, false);
   rmSync(layout.adopted, { force: true });
   if (linkOf(layout.workDir("agent")) === agent?.workDir) rmSync(layout.workDir("agent"));
   if (survey.upDir !== undefined) suspendUpClaim(survey.upDir, false);
   for (const dir of markedDirs(survey)) rmSync(adoptionMarkFile(dir), { force: true });
-}
-
-/** Keeps out the agents before 0.4.0, which ignore the mark's file. */
-async function markCheckpoint({ workDir }: FoundAgent, isAdopted: boolean): Promise<void> {
-  const { adoptedKey } = await import("@mesolite/agent/checkpoint-summary");
-  const store = await openStore("agent", `${workDir}/meta`, "adopt-dir", silentLog);
-  try {
-    await store.commit([{ key: adoptedKey, value: isAdopted ? Uint8Array.of(0xff) : undefined }]);
-  } finally {
-    await store.close();
-  }
 }
 
 function flagsOf({ daemons }: MachineSurvey, name: string): Values {

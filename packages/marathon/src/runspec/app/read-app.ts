@@ -94,7 +94,7 @@ function defaultsForNewVolumes(existing: App, raw: RawApp): Partial<RawApp> {
   };
 }
 
-/** Applies the current release's normalization to an app that may have been stored by an older release. */
+/** Normalizes a stored app again, so that it can be compared with a request. */
 export function inCurrentFormat(stored: App): App {
   if (stored.pod) return stored;
   const { role, acceptedResourceRoles, version, versionInfo } = stored;

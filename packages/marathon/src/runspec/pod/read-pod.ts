@@ -73,7 +73,7 @@ function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): Pod
   };
 }
 
-/** Fills in the defaults of fields that were added after an older release stored the pod. */
+/** Fills in the defaults of fields that a stored pod lacks. */
 export function savedPod(stored: Pod): Pod {
   const containers = parserOf(podFields.fields.containers).safeParse(stored.containers);
   return { ...withNewFields(podFields, stored), containers: containers.data ?? stored.containers };

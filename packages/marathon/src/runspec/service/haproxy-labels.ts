@@ -1,5 +1,5 @@
 /**
- * Reads the `HAPROXY_` labels of marathon-lb. Labels are free text that older releases stored without any check, so this module
+ * Reads the `HAPROXY_` labels of marathon-lb. Labels are free text that may have been stored without any check, so this module
  * never rejects a definition. It skips what it cannot use, and reports an issue.
  */
 import type { LabelIssue, ServiceListener, ServiceRoute } from "@mesolite/api";
