@@ -16,6 +16,7 @@ const objectionCodes = {
   notFromProject: "The group of a project has members that are not its services.",
   variableUnset: "A variable or env file that a service was deployed with is missing.",
   variableDiffers: "A local variable has another value than the one that is stored for the project.",
+  projectProtected: "The protection of a project forbids the change.",
   expiryAdded: "An existing project would get an expiry.",
 } as const;
 

@@ -26,6 +26,9 @@ const server = { ...serverHandledOperations, ...volumeContentRoutes };
 export type CoreOperationId = keyof typeof core;
 export type ServerOperationId = keyof typeof server;
 
+type All = typeof core & typeof server;
+export type WriteOperationId = { [Id in keyof All]: All[Id]["method"] extends "GET" ? never : Id }[keyof All];
+
 /** The routes that Marathon's state machine serves. Order matters: the first route that matches a request serves it. */
 export const coreOperations: Readonly<Record<CoreOperationId, Operation>> = core;
 

@@ -3,10 +3,35 @@ import { timestamp } from "./definition-parts.ts";
 import { releaseSchema } from "./releases.ts";
 import { array, boolean, type Infer, object, record, string, unknown } from "./schema.ts";
 
+export const protectionRequestSchema = object(
+  {
+    branch: string("The project is released only from a clean checkout of this branch.").max(255).optional(),
+    releasers: array(
+      string("A principal, or in a request also the name of a token.").max(255),
+      "Only these may change the project.",
+    )
+      .max(100)
+      .optional(),
+  },
+  "The rules that protect a project. At least one is required.",
+).named("ProtectionRequest");
+export type ProtectionRequest = Infer<typeof protectionRequestSchema>;
+
+export const protectionSchema = object(
+  {
+    ...protectionRequestSchema.fields,
+    protectedBy: string("The user who has set the rules, and may change them as an administrator may.").optional(),
+    protectedAt: timestamp("When the rules were set."),
+  },
+  "The protection of a project. It stays when the services are removed.",
+).named("ProjectProtection");
+export type ProjectProtection = Infer<typeof protectionSchema>;
+
 const projectRecordSchema = object(
   {
     id: string("The ID of the project's group."),
     services: array(string(), "The IDs of its services."),
+    protection: protectionSchema.optional(),
   },
   "What Marathon stores about a project.",
 );

@@ -206,6 +206,10 @@ export class MarathonClient {
     list: async (options?: CallOptions): Promise<readonly api.Project[]> =>
       (await this.#get<api.ProjectList>("/v2/projects", options)).projects,
     get: (id: string, options?: CallOptions): Promise<api.Project> => this.#get(`/v2/projects${encodeId(id)}`, options),
+    protect: (id: string, body: api.ProtectionRequest, options?: CallOptions): Promise<WriteResult<api.ProjectProtection>> =>
+      this.write("PUT", `/v2/projects${encodeId(id)}/protection`, { ...options, body }),
+    unprotect: (id: string, options?: CallOptions): Promise<WriteResult<undefined>> =>
+      this.write("DELETE", `/v2/projects${encodeId(id)}/protection`, options),
     /** `stop` and `start` also accept the ID of one app. */
     change: (id: string, action: ProjectAction, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
       this.write("POST", `/v2/projects${encodeId(id)}/${action}`, { ...options, body: {} }),

@@ -19,6 +19,7 @@ import {
   type Sliced,
   type UploadChecks,
 } from "@mesolite/marathon";
+import { forbiddenServerWrite } from "@mesolite/marathon/stored-content";
 import {
   type HttpResponse,
   createHttpApp,
@@ -212,16 +213,24 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     redirectHelp: redirectTo("/v2/openapi.json"),
   };
   const serveCore = withClassicResponses(read);
+  const deny = ({ raw }: HttpRequest, message: string): Promise<HttpResponse> =>
+    drainBody(raw).then(() => errorResponse(403, "forbidden", message));
   /** Checks the permission and the size that the route's row states, before the handler sees the content. */
   const admit = (request: HttpRequest, operation: Operation, handle: Handler): ReturnType<Handler> => {
     const refusal = operation.body && forbiddenWhateverBody(parts.state(), caller(request), operation);
-    if (refusal) return drainBody(request.raw).then(() => errorResponse(403, "forbidden", refusal.message));
+    if (refusal) return deny(request, refusal.message);
     return withBodyLimit(request, maxBodyBytesOf(operation), handle);
   };
   for (const [id, operation] of Object.entries(serverOperations))
-    app.route(operation.method === "GET" ? ["GET", "HEAD"] : operation.method, routerPathOf(operation.path), (request) =>
-      admit(request, operation, handlers[id as ServerOperationId]),
-    );
+    app.route(operation.method === "GET" ? ["GET", "HEAD"] : operation.method, routerPathOf(operation.path), (request) => {
+      const refusal = forbiddenServerWrite(
+        { state: parts.state(), nowMs: parts.nowMs() },
+        caller(request),
+        id,
+        decodePath(request.path),
+      );
+      return refusal ? deny(request, refusal.message) : admit(request, operation, handlers[id as ServerOperationId]);
+    });
   app.route("*", "*", (request) => {
     const operation = operationAt(request.method, decodePath(request.path));
     // The error for an unknown route needs no body.

@@ -140,12 +140,15 @@ it("every route of the core returns a success that matches the document", () => 
   send("DELETE", "/v1/jobs/j/schedules/s");
   send("DELETE", "/v1/jobs/j");
   change("DELETE", "/v2/groups");
-  send("POST", "/v2/releases", { definitions: [{ id: "/released", apps: [{ id: "a", cmd: "a", instances: 0 }] }] });
+  const labels = { MESOLITE_COMPOSE_SERVICE: "a" };
+  send("POST", "/v2/releases", { definitions: [{ id: "/released", apps: [{ id: "a", cmd: "a", instances: 0, labels }] }] });
   send("GET", "/v2/releases/released");
   send("POST", "/v2/releases/released/rollback?to=1");
   for (const action of ["stop", "start", "restart"]) change("POST", `/v2/projects/released/${action}`);
   send("POST", "/v2/variables/released", { set: { A: "1" } });
   get("/v2/projects", "/v2/variables/released");
+  send("PUT", "/v2/projects/released/protection", { branch: "main" });
+  send("DELETE", "/v2/projects/released/protection");
   send("DELETE", "/v2/leader");
 
   expect(Object.keys(coreOperations).filter((id) => !succeeded.has(id))).toEqual([]);

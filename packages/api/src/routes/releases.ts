@@ -1,7 +1,14 @@
 /** The routes for projects, and for the releases of groups. */
 import { applyResultSchema } from "../groups.ts";
 import { bulkBodyBytes, dryRun, force, type Operation } from "../operation.ts";
-import { projectListSchema, projectSchema, variableChangeSchema, variableListSchema } from "../projects.ts";
+import {
+  projectListSchema,
+  projectSchema,
+  protectionRequestSchema,
+  protectionSchema,
+  variableChangeSchema,
+  variableListSchema,
+} from "../projects.ts";
 import { releaseListSchema, releaseRequestSchema } from "../releases.ts";
 import { boolean, integer } from "../schema.ts";
 import { change, changed, changeErrors, deployed, json, returns } from "./shared-parts.ts";
@@ -21,6 +28,21 @@ export const releaseOperations = {
     path: "/v2/projects/{groupId}",
     summary: "Get what is recorded about a Compose project",
     responses: { 200: returns(projectSchema) },
+    errors: { 404: ["groupNotFound"] },
+  },
+  protectProject: {
+    method: "PUT",
+    path: "/v2/projects/{groupId}/protection",
+    summary: "Limit who may change a project, and from which branch it is released",
+    body: json(protectionRequestSchema),
+    responses: { 200: returns(protectionSchema) },
+    errors: { 404: ["groupNotFound"], 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
+  },
+  unprotectProject: {
+    method: "DELETE",
+    path: "/v2/projects/{groupId}/protection",
+    summary: "Lift the protection of a project",
+    responses: { 204: { description: "The project is not protected." } },
     errors: { 404: ["groupNotFound"] },
   },
   stopProject: {

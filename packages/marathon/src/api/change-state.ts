@@ -1,4 +1,4 @@
-import type { Plan } from "@mesolite/api";
+import type { Objection, Plan } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import type { ApiResponse, ApiRequestEvent, MarathonTimer } from "../messages.ts";
@@ -17,6 +17,8 @@ export interface PreparedChange {
   /** For a dry run: the secrets that the change would store, and its additions to the plan. */
   readonly preview?: { readonly secrets: readonly StoredSecret[]; readonly plan: PlanAdditions };
   readonly projects?: Projects;
+  /** For a dry run: objections that the rules about harm do not find. */
+  readonly objections?: readonly Objection[];
   /** Applies the change and returns the response. */
   readonly make: (turn: Turn) => ApiResponse;
 }

@@ -6,7 +6,7 @@ import { releasesOf, rollbackTargetOf } from "../versions/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
-import { storedImagesOf } from "../runspec/stored-images.ts";
+import { fetchedArtifactsOf, storedImagesOf } from "../runspec/stored-images.ts";
 import { marksOf } from "../state/job-state.ts";
 import { keptSpecs } from "../state/kept-specs.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -44,19 +44,8 @@ function useOf(spec: App, isCurrent: boolean): ContentUse {
     versionMs: Date.parse(spec.version),
     images: storedImagesOf(spec),
     blobs: fileBlobsOf(spec),
-    ...(isCurrent && !isRunSpecId(spec.id) && { fetched: fetchedBy(spec) }),
+    ...(isCurrent && !isRunSpecId(spec.id) && { fetched: fetchedArtifactsOf(spec) }),
   };
-}
-
-function fetchedBy({ fetch, pod }: App): readonly string[] {
-  return [...fetch, ...(pod?.containers.flatMap(({ artifacts }) => artifacts ?? []) ?? [])].flatMap(({ uri }) => {
-    const [, path] = /^artifact:\/+(\/[^?#]*)/i.exec(uri) ?? [];
-    try {
-      return path === undefined ? [] : decodeURIComponent(path);
-    } catch {
-      return [];
-    }
-  });
 }
 
 function* currentSpecs({ root, jobs, deployments, config }: MarathonState): Generator<App> {

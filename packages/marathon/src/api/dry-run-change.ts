@@ -45,7 +45,7 @@ export function* dryRunChange(
   // Use a shallow copy of the state, so that the root group stays the same throughout the dry run. The copy has its own random
   // generator, so that the dry run does not affect the IDs and ports that the core generates.
   const now: ReadContext = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
-  const { update, preview, projects = new Map() } = yield* change(now, params, request);
+  const { update, preview, projects = new Map(), objections: first = [] } = yield* change(now, params, request);
   if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));
   if (!update.ok) return withFixedResponse(refusalResponse(update.error));
   const { plan } = update.value.deployment;
@@ -58,6 +58,7 @@ export function* dryRunChange(
     uploads: uploadLookups(now.state, plan),
     *respond(capacities, preemptions, uploadChecks) {
       const objections = [
+        ...first,
         ...(yield* findObjections({ ...reviewed, uploadChecks })),
         ...(yield* missingContent(reviewed, hasContent)),
       ];

@@ -15,6 +15,8 @@ import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { listKeptImages } from "./kept-images.ts";
 import { getProject, listProjects, restartProject, startProject, stopProject } from "./projects.ts";
+import { protectedChange, protectedWrite } from "./protect-routes.ts";
+import { protectProject, unprotectProject } from "./protection.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { listAppSummaries } from "./app-summaries.ts";
 import { applyDefinitions } from "./apply.ts";
@@ -196,6 +198,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   stopProject: { change: stopProject },
   startProject: { change: startProject },
   restartProject: { change: restartProject },
+  protectProject: { write: protectProject },
+  unprotectProject: { write: unprotectProject },
   listVariables: { read: listVariables },
   changeVariables: { write: changeVariables, sealBody: sealVariables },
   createRelease: { change: createRelease, sealBody: sealRelease },
@@ -261,10 +265,25 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   putScheduledJob: updateScheduledJob,
 };
 
+/** No write reaches its handler, or is applied, without the check of protected projects. */
+function withProtection(id: string, handler: Handler): Handler {
+  if ("read" in handler) return handler;
+  if ("change" in handler) return { ...handler, change: protectedChange(id, handler.change) };
+  const { write, preview } = handler;
+  return {
+    ...handler,
+    write: (turn, params, request) => protectedWrite(id, turn, params, request) ?? write(turn, params, request),
+    ...(preview && {
+      preview: (state, params, request, nowMs) =>
+        protectedWrite(id, { state, nowMs }, params, request) ?? preview(state, params, request, nowMs),
+    }),
+  };
+}
+
 /** The first route that matches a request serves it. */
 export const routes: readonly Route[] = Object.entries(coreOperations).map(([id, operation]) => ({
   operation,
   method: operation.method,
   pattern: pathPatternOf(operation.path),
-  ...handlers[id as CoreOperationId],
+  ...withProtection(id, handlers[id as CoreOperationId]),
 }));

@@ -3,3 +3,4 @@ export { platformOf } from "../matching/platform-mismatches.ts";
 export { type ContentUse, contentUses } from "./content-uses.ts";
 export { readRequest } from "./read-request.ts";
 export type { PinImage } from "./request.ts";
+export { forbiddenServerWrite } from "./protect-routes.ts";

@@ -133,6 +133,7 @@ export interface PreparedUpdate {
   readonly deployment: Deployment;
   readonly after: Root;
   readonly removal: Removal | undefined;
+  readonly isRestore: boolean;
   readonly encoded: EncodedUpdate;
   /** The deployments that start in place of `deployment`, if the update is partitioned. */
   readonly parts: readonly EncodedDeployment[];
@@ -237,7 +238,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const { removal, by } = options;
   const obstacle = removal?.withVolumes && by !== "marathon" && removalRefusal(state, by, removal, change);
   if (obstacle) return err(obstacle);
-  const update = { deployment, after, removal, copies, interrupted, keptVariables };
+  const update = { deployment, after, removal, isRestore: options.isRestore === true, copies, interrupted, keptVariables };
   if (now.isDryRun) return ok({ ...update, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;

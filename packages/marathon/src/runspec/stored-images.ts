@@ -8,6 +8,18 @@ export function storedImagesOf({ container, pod }: App): readonly StoredImageNam
   return references.flatMap((reference) => parseStoredImage(reference ?? "") ?? []);
 }
 
+/** Returns the paths of the `artifact:///` URIs of a definition. */
+export function fetchedArtifactsOf({ fetch, pod }: App): readonly string[] {
+  return [...fetch, ...(pod?.containers.flatMap(({ artifacts }) => artifacts ?? []) ?? [])].flatMap(({ uri }) => {
+    const [, path] = /^artifact:\/+(\/[^?#]*)/i.exec(uri) ?? [];
+    try {
+      return path === undefined ? [] : decodeURIComponent(path);
+    } catch {
+      return [];
+    }
+  });
+}
+
 /** @param content IDs of stored images, and paths of project files */
 export function needsContent(app: App, content: Readonly<Record<string, true>> | undefined): boolean {
   if (!content) return false;
