@@ -146,7 +146,7 @@ it("every route of the core returns a success that matches the document", () => 
   send("POST", "/v2/releases/released/rollback?to=1");
   for (const action of ["stop", "start", "restart"]) change("POST", `/v2/projects/released/${action}`);
   send("POST", "/v2/variables/released", { set: { A: "1" } });
-  get("/v2/projects", "/v2/variables/released");
+  get("/v2/projects", "/v2/projects/released", "/v2/variables/released");
   send("PUT", "/v2/projects/released/protection", { branch: "main" });
   send("DELETE", "/v2/projects/released/protection");
   send("DELETE", "/v2/leader");
