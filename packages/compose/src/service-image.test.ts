@@ -25,6 +25,7 @@ secrets: { token: { environment: TOKEN }, key: { file: key.txt } }`;
       { id: "npmrc", file: "/home/shop/key.txt" },
     ],
     platforms: [],
+    tags: [],
     options: ["--target=prod"],
     localOptions: ["--add-host=a:10.0.0.1", "--add-host=b:10.0.0.2", "--ssh=default", "--ssh=key=/me/id"],
   });
@@ -34,6 +35,10 @@ test.each([
   ["build: { dockerfile: a, dockerfile_inline: b }", "set either"],
   ["build: { secrets: [key] }", 'define "key"'],
   ["build: { additional_contexts: { a: 'service:b' } }", "must be an active service"],
+  ["build: { isolation: hyperv }", "error: services.web.build.isolation: "],
+  ["build: { sbom: true }", "error: services.web.build.sbom: "],
+  ["build: { provenance: mode=max }", "error: services.web.build.provenance: "],
+  ["build: { secrets: [{ source: key, uid: 5 }] }", "RUN --mount"],
 ])("%s is rejected", (keys, message) => {
   expect(converted(`services: { web: { ${keys} } }`).problems).toEqual([expect.stringContaining(message)]);
 });

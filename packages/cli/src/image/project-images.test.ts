@@ -110,6 +110,36 @@ test("services share one build for the machines' platform, which runs again only
   expect(calls("buildx build")).toHaveLength(3);
 });
 
+test.each([
+  ["only .containerignore lists it", { ".containerignore": "public" }, "public/menu"],
+  ["an exception names it in .git", { ".dockerignore": ".git\n!.git/HEAD" }, ".git/HEAD"],
+  ["the ignore file begins with a BOM and a comment", { ".dockerignore": "\uFEFF#a" }, "#a"],
+])("a changed file is built if %s", async (_, files, path) => {
+  const { apply, calls } = await setUp();
+  for (const text of ["1", "2", "2"]) await apply("web: { build: . }", { ...files, [path]: text });
+  expect(calls("buildx build")).toHaveLength(2);
+});
+
+test.each([
+  ["no_cache: true", "FROM scratch"],
+  ["no_cache_filter: assets", "FROM scratch"],
+  ["pull: true", "FROM scratch"],
+  ["", "FROM scratch\nADD https://example.com/a /"],
+])("the engine is asked every time for { %s } and %j", async (keys, Dockerfile) => {
+  const { apply, calls } = await setUp();
+  for (let i = 0; i < 2; i++) await apply(`web: { build: { ${keys} } }`, { Dockerfile });
+  expect(calls("buildx build")).toHaveLength(2);
+});
+
+test("a build's tags name its image for other builds and services", async () => {
+  const { apply, calls } = await setUp();
+  const services = "web: { build: web }, lib: { build: { context: lib, tags: ['base:1'] } }, tool: { image: 'base:1' }";
+  const files = { "web/Dockerfile": "FROM base:1", "lib/Dockerfile": "FROM scratch" };
+  await apply(services, files);
+  expect((await apply(services, { ...files, "lib/new": "" })).at(-1)).toContain("/shop/build/lib:");
+  expect(calls("buildx build").map((call) => call.slice(-3))).toEqual(["lib", "web", "lib", "web"]);
+});
+
 test("an image is not reused if its source changed during the build", async () => {
   const { apply, calls } = await setUp();
   for (let i = 0; i < 2; i++) await apply("web: { build: { target: edit } }");
