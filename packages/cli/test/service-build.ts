@@ -12,6 +12,6 @@ export function serviceBuild(files: Readonly<Record<string, string>>, fields: Pa
     mkdirSync(join(context, name, ".."), { recursive: true });
     writeFileSync(join(context, name), content);
   }
-  const empty = { args: {}, contexts: {}, secrets: [], platforms: [], options: [], localOptions: [] };
+  const empty = { args: {}, contexts: {}, secrets: [], platforms: [], tags: [], options: [], localOptions: [] };
   return { context, dockerfile: undefined, inline: undefined, ...empty, ...fields };
 }

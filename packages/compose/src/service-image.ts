@@ -29,6 +29,8 @@ export interface ServiceBuild {
   readonly contexts: Readonly<Record<string, string>>;
   readonly secrets: readonly { readonly id: string; readonly file?: string; readonly value?: string }[];
   readonly platforms: readonly string[];
+  /** Further names of the image. */
+  readonly tags: readonly string[];
   /** The options of `docker build` that determine the image. */
   readonly options: readonly string[];
   /** The options that may differ between two computers that build the same image. */
@@ -85,8 +87,8 @@ function policyOf(node: Node): PullPolicy {
 }
 
 const buildKeys =
-  `additional_contexts args cache_from cache_to context dockerfile dockerfile_inline entitlements extra_hosts labels network no_cache
-  no_cache_filter platforms privileged provenance pull sbom secrets shm_size ssh tags target ulimits`.split(/\s+/);
+  `additional_contexts args cache_from cache_to context dockerfile dockerfile_inline entitlements extra_hosts isolation labels network
+  no_cache no_cache_filter platforms privileged provenance pull sbom secrets shm_size ssh tags target ulimits`.split(/\s+/);
 
 function buildOf(node: Node, project: Project): ServiceBuild {
   const build = node.kind === "scalar" ? undefined : node;
@@ -96,7 +98,9 @@ function buildOf(node: Node, project: Project): ServiceBuild {
   if (dockerfile && inline) throw new InvalidValue(node, 'set either "dockerfile" or "dockerfile_inline"');
   for (const key of ["provenance", "sbom"])
     if ((text(key) ?? "false") !== "false")
-      project.problems.warn(requiredField(node, key), "ignored, because the cluster stores no attestations");
+      project.problems.error(requiredField(node, key), "the cluster stores no attestations; remove it, or set it to false");
+  if ((text("isolation") ?? "default") !== "default")
+    project.problems.error(requiredField(node, "isolation"), 'Linux has only the isolation "default"; remove it');
   const context = build ? field(build, "context") : node;
   const args = pairsAt(build, "args").flatMap(([name, value]) => {
     const given = value.kind === "null" ? project.variables(name) : textOf(value);
@@ -111,6 +115,7 @@ function buildOf(node: Node, project: Project): ServiceBuild {
     contexts: Object.fromEntries(contexts),
     secrets: itemsOf(field(build, "secrets")).map((item) => secretOf(item, project)),
     platforms: itemsOf(field(build, "platforms")).map(textOf),
+    tags: itemsOf(field(build, "tags")).map(textOf).filter(Boolean),
     ...optionsOf(build, project),
   };
 }
@@ -128,7 +133,6 @@ function optionsOf(build: Node | undefined, project: Project): Pick<ServiceBuild
     ],
     localOptions: [
       ...each("network", "network"),
-      ...each("tags", "tag"),
       ...each("cache_from", "cache-from"),
       ...each("cache_to", "cache-to"),
       ...each("no_cache_filter", "no-cache-filter"),
@@ -167,6 +171,9 @@ function absolutePath(node: Node, path: string, { workingDirectory, variables }:
 
 function secretOf(item: Node, project: Project): ServiceBuild["secrets"][number] {
   const options = item.kind === "map" ? item : undefined;
+  for (const [key, value] of entriesOf(options))
+    if (!/^(source$|target$|x-)/.test(key))
+      throw new InvalidValue(value, 'remove it; the Dockerfile sets uid, gid and mode in "RUN --mount=type=secret"');
   const source = textOf(options ? requiredField(options, "source") : item);
   const id = optionalField(options, "target", textOf) ?? source;
   const secret = field(field(project.root, "secrets"), source);

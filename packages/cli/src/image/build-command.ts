@@ -1,8 +1,8 @@
 /** The command line of a build, for each kind of builder. */
 import { err, ok, type Result } from "@mesolite/base";
 import type { ServiceBuild } from "@mesolite/compose";
+import { dockerfilePath } from "./dockerfile.ts";
 import { type LocalEngine, runProgram } from "./local-engine.ts";
-import { dockerfilePath } from "./source-hash.ts";
 
 /** Before version 23, the docker program could use BuildKit without buildx. */
 export type Builder = "buildx" | "buildkit" | "legacy" | "podman";
@@ -46,7 +46,7 @@ export function buildCommand(
   const file = build.inline === undefined ? (dockerfilePath(build) ?? build.dockerfile) : "-";
   const variable = (i: number): string => `MESOLITE_BUILD_SECRET_${i}`;
   const options = [
-    ...tags.map((tag) => `--tag=${tag}`),
+    ...[...tags, ...build.tags].map((tag) => `--tag=${tag}`),
     ...(file === undefined ? [] : [`--file=${file}`]),
     ...(platform === undefined ? [] : [`--platform=${platform}`]),
     ...Object.entries(build.args).map(([name, value]) => `--build-arg=${name}=${value}`),

@@ -6,9 +6,10 @@ import { problemLine, type ServiceBuild, type ServiceImage } from "@mesolite/com
 import { CommandError } from "../report.ts";
 import { terminalText, writeErr } from "../terminal/print.ts";
 import { buildCommand, type Builder, builderOf } from "./build-command.ts";
+import { dockerfilePath, readDockerfile } from "./dockerfile.ts";
 import { localBuildId } from "./local-build-id.ts";
 import { basePlatform, inspectLocal, type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
-import { baseImagesOf, dockerfilePath, sourceHash } from "./source-hash.ts";
+import { sourceHash } from "./source-hash.ts";
 
 export type BuiltService = ServiceImage & { readonly build: ServiceBuild };
 
@@ -24,8 +25,13 @@ export function imageError({ position: { file, line, path } }: ServiceImage, mes
   return new CommandError(problemLine({ file, line, path, severity: "error", message }));
 }
 
-export function isSameName(a: string, b: string): boolean {
+function isSameName(a: string, b: string): boolean {
   return isSameJson(parseImageReference(a), parseImageReference(b));
+}
+
+/** Whether the service's build produces an image of this name. */
+export function produces({ name, build }: BuiltService, image: string): boolean {
+  return [name, ...build.tags].some((own) => isSameName(own, image));
 }
 
 /** Returns the reason why this computer lacks the source. */
@@ -84,14 +90,14 @@ export class ProjectBuilds {
     return memoized(this.#sources, image, async () => {
       const needed = this.#needs(image);
       const sources = await Promise.all(needed.map(async (other) => this.sourceOf(other, engine, [...users, image])));
-      const names = baseImagesOf(image.build).filter((base) => ![image, ...needed].some(({ name }) => isSameName(name, base)));
+      const names = this.#baseImagesOf(image).filter((base) => !needed.some((other) => produces(other, base)));
       const bases = engine ? await Promise.all(names.map((name) => inspectLocal(engine, name))) : [];
       // A registry's image is left out, because another computer may not have pulled it yet.
       const found = await Promise.all(bases.map(async (base) => engine && base && localBuildId(engine, base)));
       const ids = found.filter((id) => id !== undefined);
-      const hash = sources.includes(undefined)
-        ? undefined
-        : await sourceHash(image.build, [this.platformsOf(image), sources, ids]);
+      if (sources.includes(undefined)) return undefined;
+      const builder = engine ? await this.#builderOf(engine) : "buildx";
+      const hash = await sourceHash(image.build, builder, this.platformsOf(image), [sources, ids]);
       return hash && `build:${hash}`;
     });
   }
@@ -114,17 +120,25 @@ export class ProjectBuilds {
     });
   }
 
+  #builderOf(engine: LocalEngine): Promise<Builder> {
+    return (this.#builder ??= builderOf(engine));
+  }
+
+  #baseImagesOf(image: BuiltService): readonly string[] {
+    return readDockerfile(image.build, this.platformsOf(image)).baseImages.filter((base) => !produces(image, base));
+  }
+
   #needs(image: BuiltService): readonly BuiltService[] {
-    const bases = baseImagesOf(image.build).filter((base) => !isSameName(base, image.name));
+    const bases = this.#baseImagesOf(image);
     const contexts = Object.values(image.build.contexts);
     return this.#services
-      .filter(({ service, name }) => contexts.includes(`service:${service}`) || bases.some((base) => isSameName(base, name)))
+      .filter((other) => contexts.includes(`service:${other.service}`) || bases.some((base) => produces(other, base)))
       .map((other) => this.ownerOf(other));
   }
 
   async #run(image: BuiltService, engine: LocalEngine, platform: string): Promise<LocalImage> {
     const { service, build } = image;
-    const builder = await (this.#builder ??= builderOf(engine));
+    const builder = await this.#builderOf(engine);
     const tagOf = ({ name }: BuiltService): string => name.replace(/@.*/, "");
     const tags = new Set(this.#services.filter((other) => this.ownerOf(other) === image).map(tagOf));
     const contexts = Object.entries(build.contexts).map(([key, value]) => {

@@ -28,7 +28,7 @@ import { platformProblem } from "./images.ts";
 import { inspectKept, isKept, isPinOf, keepImage } from "./keep-image.ts";
 import { localBuildId } from "./local-build-id.ts";
 import { findEngine, inspectLocal, type LocalEngine, type LocalImage, noEngineText } from "./local-engine.ts";
-import { type BuiltService, hasBuild, imageError, isSameName, memoized, missingSource, ProjectBuilds } from "./project-builds.ts";
+import { type BuiltService, hasBuild, imageError, memoized, missingSource, produces, ProjectBuilds } from "./project-builds.ts";
 import type { SavedImage } from "./read-saved-image.ts";
 import { noStoreText, PushedImages } from "./stored-images.ts";
 import { type ImageUpload, referenceOf, saveImage, sourceOfLocal, uploadImage } from "./upload-image.ts";
@@ -108,7 +108,7 @@ class ImageChooser {
     const builders = [...project.images.values()].filter(hasBuild);
     const [planned, others]: [Promise<[string, ChosenImage | PendingBuild]>[], Promise<[string, ChosenImage]>[]] = [[], []];
     for (const [id, image] of project.images) {
-      const builder = hasBuild(image) ? image : builders.find(({ name }) => isSameName(name, image.name));
+      const builder = hasBuild(image) ? image : builders.find((one) => produces(one, image.name));
       if (builder) planned.push(this.#planBuild(id, builder).then((plan) => [id, plan]));
       else others.push(this.#keptOrNamed(id, image).then((chosen) => [id, chosen]));
     }

@@ -3,57 +3,41 @@
  * every CI job and every colleague would restart the services.
  */
 import { createHash, type Hash } from "node:crypto";
-import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { isAbsolute, join, posix, resolve } from "node:path";
+import { createReadStream, existsSync, lstatSync, readFileSync, readlinkSync } from "node:fs";
+import { basename, isAbsolute, join } from "node:path";
 import type { ServiceBuild } from "@mesolite/compose";
+import { askGit } from "../ask-git.ts";
+import type { Builder } from "./build-command.ts";
+import { DockerIgnore } from "./docker-ignore.ts";
+import { dockerfilePath, readDockerfile } from "./dockerfile.ts";
 
-/** Returns undefined for an inline or remote Dockerfile. */
-export function dockerfilePath({ context, dockerfile, inline }: ServiceBuild): string | undefined {
-  if (inline !== undefined || !isAbsolute(context)) return undefined;
-  const paths = (dockerfile ? [dockerfile] : ["Dockerfile", "dockerfile", "Containerfile"]).map((name) => resolve(context, name));
-  return paths.find((path) => existsSync(path)) ?? paths[0];
-}
-
-function dockerfileText(build: ServiceBuild): string {
-  const path = dockerfilePath(build);
-  return path === undefined ? (build.inline ?? "") : readFileSync(path, "utf8");
-}
-
-/** Returns the images that a build starts or copies from. */
-export function baseImagesOf(build: ServiceBuild): readonly string[] {
-  const text = dockerfileText(build)
-    .replace(/^\s*#.*/gm, "")
-    .replace(/\\\r?\n/g, " ");
-  const all = (pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, value = ""]) => value);
-  const defaults = [...text.matchAll(/^\s*ARG\s+(\w+)=["']?([^\s"']*)/gim)].map(([, name, value]) => [name, value] as const);
-  const args = new Map([...defaults.toReversed(), ...Object.entries(build.args)]);
-  const stages = new Set(["scratch", ...all(/^\s*FROM\s.*\sAS\s+(\S+)/gim), ...Object.keys(build.contexts)]);
-  const used = [...all(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim), ...all(/[-,=]from=([^\s,]+)/g)]
-    .map((name) => name.replace(/\$\{?(\w+)(?::?-([^}]*)(?=\}))?\}?/g, (_, key: string, other = "") => args.get(key) || other))
-    .filter((name) => !stages.has(name) && !/^\d*$/.test(name));
-  const ofContexts = Object.values(build.contexts).flatMap((context) => /^docker-image:\/\/(.*)/.exec(context)?.[1] ?? []);
-  return [...new Set([...used, ...ofContexts])];
-}
+/** These ask for something that is newer than an earlier build of the same source. */
+const freshOption = /^--(no-cache|no-cache-filter|pull)(=|$)/;
+const mentionsGit = /\.git\b|\bgit\s+(-C|describe|rev-parse|rev-list|log|show)\b/;
 
 /**
  * The hash does not depend on the project's directory, on file times or on owners.
- * @param others the further inputs, such as the platforms
- * @returns undefined if a part of the source is remote or unreadable, so that only the engine can tell whether it has changed
+ * @param bases what identifies the base images
+ * @returns undefined if only the engine can tell whether the image has changed
  */
-export async function sourceHash(build: ServiceBuild, others: unknown): Promise<string | undefined> {
-  const text = dockerfileText(build);
+export async function sourceHash(
+  build: ServiceBuild,
+  builder: Builder,
+  platforms: readonly string[],
+  bases: readonly unknown[],
+): Promise<string | undefined> {
+  const { text, hasUnknownInput } = readDockerfile(build, platforms);
+  if (hasUnknownInput || build.localOptions.some((option) => freshOption.test(option))) return undefined;
   const hash = createHash("sha256").update(
-    JSON.stringify([text, build.args, build.options, build.secrets.map(({ id }) => id), others]),
+    JSON.stringify([text, build.args, build.options, build.secrets.map(({ id }) => id), [platforms, ...bases]]),
   );
-  // The content of .git differs between two clones of one commit.
-  const usesGit = /\.git\b|\bgit\s+(-C|describe|rev-parse|rev-list|log|show)\b/.test(text);
   try {
     for (const [name, context] of [["", build.context] as const, ...Object.entries(build.contexts)]) {
       hash.update(JSON.stringify([name, isAbsolute(context) || context]));
       if (/^(service:|docker-image:)/.test(context)) continue;
       if (!isAbsolute(context)) return undefined;
-      const rules = ignoreRules(context, name === "" ? dockerfilePath(build) : undefined);
-      await hashDirectory(hash, context, "", usesGit ? rules : [...rules, ruleOf("**/.git")]);
+      const rules = ignoreRulesOf(builder, context, name === "" && build);
+      await hashContext(hash, context, rules, mentionsGit.test(text) || rules.hasException(mentionsGit));
     }
   } catch (error) {
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).syscall) return undefined;
@@ -62,44 +46,31 @@ export async function sourceHash(build: ServiceBuild, others: unknown): Promise<
   return hash.digest("hex");
 }
 
-interface Rule {
-  readonly isException: boolean;
-  /** Matches a path and everything below it. */
-  readonly pattern: RegExp;
-  /** The text before the first wildcard. */
-  readonly prefix: string;
+/** A builder reads only the first of its ignore files that exists. @param build false for an additional context */
+export function ignoreRulesOf(builder: Builder, context: string, build: ServiceBuild | false): DockerIgnore {
+  const isPodman = builder === "podman";
+  const dockerfile = build && builder !== "legacy" && dockerfilePath(build);
+  const names = isPodman ? [".containerignore", ".dockerignore"] : [".dockerignore"];
+  const files = [
+    ...(dockerfile ? names.toReversed().map((name) => dockerfile + name) : []),
+    ...(build || !isPodman ? names.map((name) => join(context, name)) : []),
+  ];
+  return new DockerIgnore(
+    files.find((file) => existsSync(file)),
+    builder !== "buildx",
+  );
 }
 
-function ignoreRules(context: string, dockerfile: string | undefined): readonly Rule[] {
-  const own = dockerfile === undefined ? [] : [`${dockerfile}.dockerignore`];
-  const path = [...own, join(context, ".dockerignore"), join(context, ".containerignore")].find((one) => existsSync(one));
-  const lines = path === undefined ? [] : readFileSync(path, "utf8").split("\n");
-  return lines.filter((line) => !line.startsWith("#") && line.trim() !== "").map((line) => ruleOf(line.trim()));
-}
-
-const wildcards: Readonly<Record<string, string>> = { "**/": "(.*/)?", "*": "[^/]*", "?": "[^/]" };
-
-function ruleOf(line: string): Rule {
-  const glob = posix.normalize(line.replace(/^!\s*/, "")).replace(/^\/|\/$/g, "");
-  const source = glob.replace(/\*\*\/?|\[[^\]]*\]|\\.|[^\w/]/g, (token, at: number) => {
-    if (token === "**") return at + 2 === glob.length ? ".*" : "(.*/)?";
-    return wildcards[token] ?? (token.startsWith("[") ? token : token.slice(-1).replace(/\W/, "\\$&"));
-  });
-  return { isException: line.startsWith("!"), pattern: new RegExp(`^${source}(/|$)`), prefix: glob.replace(/[*?[\\].*/, "") };
-}
-
-async function hashDirectory(hash: Hash, root: string, directory: string, rules: readonly Rule[]): Promise<void> {
-  for (const name of readdirSync(join(root, directory)).sort()) {
-    const path = directory + name;
+/** @param readsGit false if a repository counts only with its commit and tags, because its files differ between two clones */
+async function hashContext(hash: Hash, root: string, rules: DockerIgnore, readsGit: boolean): Promise<void> {
+  const hashRevision = (path: string): boolean => {
+    const revision = !readsGit && basename(path) === ".git" && revisionOf(join(root, path, ".."));
+    if (revision) hash.update(JSON.stringify([path, revision]));
+    return Boolean(revision);
+  };
+  for (const path of rules.includedPaths(root, hashRevision)) {
     const file = join(root, path);
-    const last = rules.findLastIndex(({ pattern }) => pattern.test(path));
-    const isIgnored = rules[last]?.isException === false;
-    const mayMatchBelow = ({ isException, prefix }: Rule): boolean =>
-      isException && (prefix.startsWith(path) || path.startsWith(prefix));
-    if (isIgnored && !rules.slice(last).some(mayMatchBelow)) continue;
     const stats = lstatSync(file);
-    if (stats.isDirectory()) await hashDirectory(hash, root, `${path}/`, rules);
-    if (isIgnored) continue;
     // The group's write permission depends on the umask of the checkout.
     const mode = stats.isSymbolicLink() ? readlinkSync(file) : stats.mode & ~0o020;
     hash.update(JSON.stringify([path, mode, stats.isFile() && stats.size]));
@@ -107,4 +78,11 @@ async function hashDirectory(hash: Hash, root: string, directory: string, rules:
     if (stats.size < 2 ** 20) hash.update(readFileSync(file));
     else for await (const chunk of createReadStream(file, { highWaterMark: 2 ** 20 })) hash.update(chunk as Buffer);
   }
+}
+
+/** Build tools such as Go and setuptools-scm read these from `.git` although the Dockerfile does not mention it. */
+function revisionOf(checkout: string): string | undefined {
+  const args = ["log", "-1", "--no-show-signature", "--format=%H %D", "--decorate=short", "--decorate-refs=refs/tags"];
+  const revision = askGit(checkout, args);
+  return revision.ok ? revision.value.replace(/\bgrafted(, )?/, "") : undefined;
 }

@@ -25,7 +25,7 @@ async function packed(directory: string): Promise<string[]> {
   return [...lines.matchAll(/^(.).*?\d:\d\d (.*?)\/?$/gm)].map(([, type, path]) => `${path}${type === "d" ? "/" : ""}`).sort();
 }
 
-test.each([":", "rm -r .git", "rm -r .git; git init"])(
+test.each([":", "rm -r .git", "rm -r .git; git init; git add -f data/in.csv"])(
   "follows the ignore files of Git and Docker, with the exceptions in .mesoliteignore, after %j",
   async (script) => {
     const rules = {
@@ -35,8 +35,28 @@ test.each([":", "rm -r .git", "rm -r .git; git init"])(
       "a [b]/.gitignore": "/local\n!kept.log\n",
       "a [b]/.mesoliteignore": "/big\n!named.log\n",
     };
-    const kept = ["data/in.csv", "local", "big", "é", "a [b]/build", "a [b]/kept.log", "a [b]/deep/local", "a [b]/l/named.log"];
-    const ignored = [".env", ".git/HEAD", "stdout", "build/x", "data/.env", "a [b]/.env", "a [b]/local", "a [b]/x.log", "a [b]/big"];
+    const kept = [
+      "data/in.csv",
+      "data/more.csv",
+      "local",
+      "big",
+      "é",
+      "a [b]/build",
+      "a [b]/kept.log",
+      "a [b]/deep/local",
+      "a [b]/l/named.log",
+    ];
+    const ignored = [
+      ".env",
+      ".git/HEAD",
+      "stdout",
+      "build/x",
+      "data/.env",
+      "a [b]/.env",
+      "a [b]/local",
+      "a [b]/x.log",
+      "a [b]/big",
+    ];
     const files = (await packed(tree(rules, [...kept, ...ignored], script))).filter((path) => !path.endsWith("/"));
     expect(files).toEqual([...Object.keys(rules), ...kept].sort());
   },
@@ -50,10 +70,12 @@ test("an exception in .dockerignore brings back a file of an excluded directory"
 test("a subdirectory follows the rules of its checkout, and a nested checkout its own", async () => {
   const root = tree(
     { ".gitignore": ".env\n.venv/\n*.log\n", "job/lib/.gitignore": "key" },
-    [".env", ".venv/lib", "private", "train.py", "tracked.log", "logs/old.log", "lib/key", "lib/code"].map((one) => `job/${one}`),
+    [".env", ".venv/lib", "private", "train.py", "tracked.log", "logs/a/old.log", "lib/key", "lib/code"].map(
+      (one) => `job/${one}`,
+    ),
     "git init; git add -f job/tracked.log; echo private > .git/info/exclude; git init job/lib; mkdir job/empty",
   );
-  const expected = ["empty/", "lib/", "lib/.gitignore", "lib/code", "logs/", "tracked.log", "train.py"];
+  const expected = ["empty/", "lib/", "lib/.gitignore", "lib/code", "logs/", "logs/a/", "tracked.log", "train.py"];
   expect(await packed(join(root, "job"))).toEqual(expected);
 });
 
