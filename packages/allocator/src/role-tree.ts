@@ -38,7 +38,7 @@ export interface RoleNode {
   readonly spent: number[];
   /** The `allocation_info` object that all resources allocated to the role share. */
   readonly allocation: { readonly role: string };
-  /** Whether the role or one of its ancestors is listed in `preemptibleRoles`. Absent in snapshots of earlier releases. */
+  /** Whether the role or one of its ancestors is listed in `preemptibleRoles`. */
   isPreemptible?: boolean | undefined;
 }
 

@@ -42,7 +42,7 @@ export async function lockDirectory(dir: string, timing = defaultTiming): Promis
 
 /**
  * Takes the socket lock, and also creates the lock file as soon as the disk has space for it. The lock file is still needed
- * because earlier releases and processes in other containers cannot see the socket lock.
+ * because processes in other containers cannot see the socket lock.
  */
 async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock> {
   const socket = await takeSocketLock(dir);

@@ -62,7 +62,7 @@ export function resizeProblem(
   const limit = limitMiB(wantedMiB, containerPath, app);
   if (report?.usedMiB === undefined) {
     if (limit < limitMiB(sizeMiB, containerPath, app && root.apps.get(app.id)))
-      return `${subject} cannot get a lower limit, because its agent has not reported the size of its data. Retry when "mesolite volumes" shows the used space. An older agent must be upgraded first`;
+      return `${subject} cannot get a lower limit, because its agent has not reported the size of its data. Retry when "mesolite volumes" shows the used space`;
   } else if (report.usedMiB > limit)
     return `${subject} has ${Math.ceil(report.usedMiB)} MiB of data, which does not fit in ${limit} MiB. Choose a larger size, or delete data first`;
   if (!report) return undefined;
