@@ -87,6 +87,13 @@ const portMapping = object(
     servicePort: port("A cluster-wide port for load balancers. If it is 0, Marathon assigns a port.").lateDefault(0),
     networkNames: array(string(), "The container networks that the mapping applies to.").optional("all networks"),
     clusterPort,
+    hostProtocol: enumOf(
+      ["tcp", "udp"],
+      "The only protocol that a Compose service publishes on `hostPort`. Mesolite only.",
+    ).optional("`protocol`"),
+    isKept: boolean(
+      "Whether a Compose service has the mapping only because it had it before its move to the cluster network. Mesolite only.",
+    ).optional("`false`"),
   },
   "A container port and the host port that is forwarded to it.",
 ).named("PortMapping");
@@ -316,6 +323,22 @@ const versionInfo = object(
   "When the app was last changed. Ignored in requests.",
 );
 
+const compose = object(
+  {
+    service: string("The name of the service in the Compose file."),
+    entrypointArgs: natural(
+      "The number of `args` that belong to the entrypoint. The command of a job with `run.app` comes after them.",
+    ).optional("0"),
+    configDigest: string("A hash of the configs that are stored as secrets, so that a change restarts the app.").optional(),
+    imageId: string(
+      "Pins an image that exists only in the agents' engines, as `sha256:A` or `host1=sha256:A,host2=sha256:B`.",
+    ).optional(),
+    imageHosts: string("The pattern of the constraint that keeps the app on the agents that have its image.").optional(),
+    translatesTraefik: boolean("Whether the proxies serve Traefik's labels of the service.").optional("`false`"),
+  },
+  "Makes the app a service of the Compose project that is its group. `mesolite apply` sets it, and an update that omits it keeps it. Labels that start with `MESOLITE_` show it to tasks and older clients. Mesolite only.",
+).named("ComposeService");
+
 /** An app as Marathon stores it. */
 export const appFields = object(
   {
@@ -338,6 +361,7 @@ export const appFields = object(
     autoscale: autoscaleSchema.optional(),
     schedule: appSchedule.optional(),
     sidecar: sidecar.optional(),
+    compose: compose.optional(),
     cpus: number("CPUs per instance. Fractions are allowed.").min(0.001).lateDefault(1),
     mem: number("Memory per instance, in MiB.").min(0).lateDefault(128),
     disk: number("Sandbox disk space per instance, in MiB.").min(0).lateDefault(0),

@@ -1,6 +1,6 @@
 /**
- * Mesolite's own labels. They are a format of stored data and of the wire: changing one would restart tasks. Other modules read and
- * write those of a definition as typed properties. New behaviour belongs in a field, not in another label.
+ * Mesolite's own labels. Those of a definition are a view of its fields, for tasks and clients that have only labels. They are a
+ * format of stored data and of the wire, so they never change. New behaviour belongs in a field, not in another label.
  */
 type Labels = Readonly<Record<string, string>>;
 
@@ -8,33 +8,24 @@ interface Labelled {
   readonly labels?: Labels | undefined;
 }
 
-/** The properties that the labels of an app encode. Its tasks have the same labels. */
+/** What the labels of an app and its tasks show. Most are parts of the app's `compose` field. */
 export interface AppProperties {
-  /** The name of the Compose service from which the app was converted. */
   readonly composeService?: string | undefined;
-  /** The volumes for which the user chose exactly the default size. See `volumeLimitMiB`. */
+  /** The volumes whose size is exactly `composeDefaultVolumeMiB`. See `volumeLimitMiB`. */
   readonly limitedVolumes?: readonly string[] | undefined;
-  /** Changes with the content of the configs, so that `apply` restarts the app. */
   readonly configDigest?: string | undefined;
-  /** The number of `args` that belong to the entrypoint. A command that replaces the app's own comes after them. */
   readonly entrypointArgs?: number | undefined;
-  /** Pins an image that exists only in the agents' engines, as `sha256:A` or `host1=sha256:A,host2=sha256:B`. */
   readonly imageId?: string | undefined;
-  /** The pattern in the constraint that keeps the app on the agents that have its image. */
   readonly imageHosts?: string | undefined;
-  /** Whether an earlier release deployed the service without the GPUs in its file. The cluster may have none. */
   readonly ignoresGpus?: boolean | undefined;
-  /** Whether Traefik's routers were translated, also if none of them is served. */
   readonly translatesTraefik?: boolean | undefined;
-  /** The host paths and Docker volumes that are the same on every machine or hold nothing worth keeping. Users set this one. */
+  /** The host paths and Docker volumes that are the same on every machine. Users set this label, so it has no field. */
   readonly portablePaths?: readonly string[] | undefined;
 }
 
-/** The properties that the labels of a Compose service's port mapping encode. */
+/** What the labels of a port mapping show of its fields. */
 interface PortProperties {
-  /** The port has both protocols, but publishes only this one on its fixed host port. */
-  readonly publishedProtocol?: string | undefined;
-  /** Whether the file does not ask for the mapping, which the service had when it moved to the cluster network. */
+  readonly hostProtocol?: string | undefined;
   readonly isKept?: boolean | undefined;
 }
 
@@ -66,7 +57,7 @@ const formats: { readonly [Name in keyof Properties]-?: Format<NonNullable<Prope
   ignoresGpus: mark("MESOLITE_COMPOSE_WITHOUT_GPUS"),
   translatesTraefik: mark("MESOLITE_COMPOSE_TRAEFIK"),
   portablePaths: list("MESOLITE_PORTABLE_PATHS", ","),
-  publishedProtocol: text("MESOLITE_PUBLISHED_PROTOCOL"),
+  hostProtocol: text("MESOLITE_PUBLISHED_PROTOCOL"),
   isKept: mark("MESOLITE_COMPOSE_KEPT"),
 };
 
@@ -126,9 +117,9 @@ export function labelOf(name: keyof Properties): string {
   return formats[name].label;
 }
 
-/** Returns the property at a path in a definition, such as `/labels/MESOLITE_IMAGE_ID`. */
-export function propertyAt(path: string): keyof Properties | undefined {
-  return names.find((name) => path === `/labels/${labelOf(name)}`);
+/** Whether a path in a definition, such as `/labels/MESOLITE_IMAGE_ID`, is a label that only repeats a field. */
+export function isViewPath(path: string): boolean {
+  return names.some((name) => name !== "portablePaths" && path.endsWith(`/labels/${labelOf(name)}`));
 }
 
 // The labels below are not part of a definition. Daemons add them to tasks, statuses and frameworks, where Mesos has no field.

@@ -1,15 +1,18 @@
+/**
+ * How the limit of a volume reaches an agent. A definition has a `size` or none, but a Mesos resource always has an amount.
+ */
 import type { AppProperties } from "./own-labels.ts";
 
 /**
  * The disk that a persistent volume without a size limit reserves. Definitions have whole sizes, so this amount identifies such a
- * volume wherever it appears, and a limit is added or removed like any other change of size. An agent of Apache Mesos or of a
- * release before 0.4.0 treats the amount as a limit.
+ * volume wherever it appears, and a limit is added or removed like any other change of size. An agent of Apache Mesos treats
+ * the amount as a limit.
  */
 export const unlimitedVolumeMiB = 100.5;
 
 /**
- * The disk that is reserved for a per-instance Compose volume without a size. It is a limit only if `limitedVolumes` lists the
- * volume, because deployed projects must not need a new deployment to lose the limit.
+ * Existing per-instance volumes of Compose services reserve this much without having a limit. The amount is therefore a limit only
+ * if the labels of the task list the volume.
  */
 export const composeDefaultVolumeMiB = 1024;
 

@@ -59,7 +59,7 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
       const labels = {
         ...(used.size > 1 &&
           hostProtocols.get(port)?.size === 1 &&
-          labelsWith({ publishedProtocol: [...hostProtocols.get(port)!].join() })),
+          labelsWith({ hostProtocol: [...hostProtocols.get(port)!].join() })),
         ...(used.size !== ofFile.get(port)?.size && labelsWith({ isKept: true })),
       };
       return {

@@ -44,6 +44,7 @@ export { isInUse, storeOfTakeover } from "./takeover/store-of-takeover.ts";
 export { BackupReader, backupText, isBackedUp } from "./backup/backup-lines.ts";
 export { withCurrentTasks } from "./backup/with-current-tasks.ts";
 export { withCurrentValues } from "./backup/with-current-values.ts";
+export { migratedContents } from "./backup/migrations.ts";
 export { restoredStore } from "./backup/restored-store.ts";
 export {
   maxRestoreBytes,

@@ -38,7 +38,7 @@ describe("a job with run.app", () => {
     const service = {
       healthChecks: [{ protocol: "MESOS_TCP" }],
       env: { A: "1", B: "1" },
-      labels: { MESOLITE_ENTRYPOINT_ARGS: "1" },
+      compose: { service: "web", entrypointArgs: 1 },
     };
     deploy(c, app("/shop/web", { ...service, instances: 0, args: ["--", "serve"] }));
     const task = submit(c, { args: ["fix"], env: { B: "2" }, mem: 256 });

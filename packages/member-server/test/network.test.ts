@@ -60,7 +60,7 @@ test("isolation changes without restarts, and turning it on names the projects o
   const key = "network.isolation";
   expect(await set({ key, value: "false" })).toMatchObject({ state: "applied" });
   await eventually(() => expect(fileOf(b)).toMatchObject({ isolation: false, machines: [{ name: "a" }, { name: "b" }] }));
-  const service = (id: string, mode: string) => ({ id, labels: { MESOLITE_COMPOSE_SERVICE: "db" }, networks: [{ mode }] });
+  const service = (id: string, mode: string) => ({ id, compose: { service: "db" }, networks: [{ mode }] });
   const apps = [service("/old/db", "container/bridge"), service("/new/db", "container"), { id: "/other/app" }];
   cluster.override = ({ url }) => (url?.startsWith("/v2/apps") ? { apps } : undefined);
   expect((await set({ key })).notes).toEqual([expect.stringContaining("reach: /old. Apply")]);

@@ -19,6 +19,6 @@ test.each([
     { path: "/container/volumes", before: [files("/a", "aa")], after: [files("/a", "bb"), files("/b", "cc")] },
     ["mount at /a: changed", "mount at /b: added"],
   ],
-])("%j is shown without hashes and internal labels", (difference, shown) => {
-  expect(readableDifferences([difference, { path: "/labels/MESOLITE_COMPOSE_KEPT", after: "x" }])).toEqual(shown);
+])("%j is shown without hashes and derived settings", (difference, shown) => {
+  expect(readableDifferences([difference, { path: "/compose/imageHosts", after: "x" }])).toEqual(shown);
 });

@@ -1,10 +1,10 @@
 import type { AppVolume, Difference } from "@mesolite/api";
-import { isSameJson, propertyAt } from "@mesolite/base";
+import { isSameJson } from "@mesolite/base";
 
 /** A difference, or a sentence in place of one whose values would mean nothing to the user. */
 type Readable = Difference | string;
 
-/** Replaces content hashes with what they stand for, and omits the labels that `apply` derives from a Compose file. */
+/** Replaces content hashes with what they stand for, and omits the other settings that `apply` derives from a Compose file. */
 export function readableDifferences(differences: readonly Difference[]): readonly Readable[] {
   const shown = [...new Set(differences.flatMap(readable))];
   return shown.length === 0 && differences.length > 0 ? ["settings that Mesolite derives from the Compose file"] : shown;
@@ -27,10 +27,9 @@ function pinText(wasPinned: boolean, isPinned: boolean): string {
 
 function readable(difference: Difference): Readable | readonly Readable[] {
   const { path, before, after, containerPath } = difference;
-  const property = propertyAt(path);
-  if (property === "imageId") return `image: ${pinText(before !== undefined, after !== undefined)}`;
-  if (property === "configDigest" && before && after) return "configs: different content";
-  if (property && property !== "portablePaths" && property !== "entrypointArgs") return [];
+  if (path === "/compose/imageId") return `image: ${pinText(before !== undefined, after !== undefined)}`;
+  if (path === "/compose/configDigest" && before && after) return "configs: different content";
+  if (path.startsWith("/compose") && path !== "/compose/entrypointArgs") return [];
   if (containerPath !== undefined)
     return `files at ${containerPath}: ${before && after ? "changed" : after ? "added" : "removed"}`;
   if (path === "/container/docker/image" && typeof before === "string" && typeof after === "string") {

@@ -94,7 +94,7 @@ test("a deployment of several apps is not rolled back for one of them", async ()
 });
 
 test.each([
-  ["/labels/MESOLITE_COMPOSE_CONFIGS", true],
+  ["/compose/configDigest", true],
   ["/cmd", false],
 ])("a rollback of %s warns that files are not restored: %s", async (path, warns) => {
   const { options } = await marathon([]);

@@ -1,5 +1,4 @@
 import type { Deployment, VersionRecord } from "@mesolite/api";
-import { propertyAt } from "@mesolite/base";
 import { affectedBy, listDeployments } from "../apply/deployments.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, MissingRouteError, optional } from "../cluster/request.ts";
@@ -43,11 +42,9 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   const accept = consentsOf(options);
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to, accept }));
   const differences = planned.apps.flatMap((app) => app.differences);
-  // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
+  // After the rollback, the digest already matches the old files, so `apply` stores them without a restart.
   if (
-    differences.some(
-      ({ path, before, after }) => propertyAt(path) === "configDigest" && before !== undefined && after !== undefined,
-    )
+    differences.some(({ path, before, after }) => path === "/compose/configDigest" && before !== undefined && after !== undefined)
   )
     writeErr(
       `${id}: warning: a rollback does not restore configs and mounted files, so new tasks get the content of the last apply. Restore the project's previous files, then run "mesolite apply" and "mesolite restart ${id}"\n`,

@@ -3,18 +3,13 @@ import { serve } from "../../test/serve.ts";
 import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
 import { type JobOptions, oneOffJob } from "./one-off-job.ts";
 
-const labels = { MESOLITE_COMPOSE_SERVICE: "db" };
-const apps = [
-  { id: "/shop/store/db", labels },
-  { id: "/shop2/blog/db", labels },
-  { id: "/shop/plain/db", labels: {} },
-];
+const projects = [{ id: "/shop/store" }, { id: "/shop2/blog" }];
 const networks = [
   { id: "/shop/back", members: [{ kind: "job", addresses: [] }] },
   { id: "/shop/store/back", members: [{ kind: "app", addresses: [] }] },
 ];
 const startMarathon = () =>
-  serve((_request, response) => response.end(JSON.stringify({ range: "10.32.0.0/12", networks, apps })));
+  serve((_request, response) => response.end(JSON.stringify({ range: "10.32.0.0/12", networks, projects })));
 
 test.each([
   ["back", ["no service is on the network /shop/back yet. Did you mean /shop/store/back?"]],

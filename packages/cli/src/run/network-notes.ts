@@ -1,7 +1,6 @@
 /** Explains why a one-off run may not reach a service. */
-import { posix } from "node:path";
 import type { JobInput } from "@mesolite/api";
-import { isComposeService, networkIdOf } from "@mesolite/base";
+import { networkIdOf } from "@mesolite/base";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { emptyNetworkNote } from "../networks/empty-network-note.ts";
 
@@ -19,9 +18,8 @@ export async function emptyNetworkNotes(job: JobInput, marathon: string): Promis
 /** Returns a hint for a failed run that was outside the Compose projects below its group. */
 export async function projectHint(job: JobInput, marathon: string): Promise<string | undefined> {
   if (!job.run.docker || job.run.networks || job.gang) return undefined;
-  const apps = (await bestEffort(marathonAt(marathon).apps.list({ fields: ["id", "labels"] }))) ?? [];
-  const projects = new Set(apps.flatMap(({ id, labels }) => (isComposeService({ labels }) ? posix.dirname(id) : [])));
-  const options = [...projects].filter((id) => isBelow(id, groupOf(job))).map((id) => `--group ${id}`);
+  const projects = (await bestEffort(marathonAt(marathon).projects.list())) ?? [];
+  const options = projects.filter(({ id }) => isBelow(id, groupOf(job))).map(({ id }) => `--group ${id}`);
   if (options.length === 0) return undefined;
   return `if the command needs a service of a Compose project, run it in that project's group, as with ${options.slice(0, maxProjects).join(" or ")}`;
 }

@@ -1,7 +1,14 @@
 import type { BackupOutcome, BackupResult } from "@mesolite/api";
 import { errorMessage, sameBytes } from "@mesolite/base";
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
-import { pendingBackupIn, restoredStore, stagedBackupId, storeKeys, withCurrentTasks } from "@mesolite/marathon";
+import {
+  migratedContents,
+  pendingBackupIn,
+  restoredStore,
+  stagedBackupId,
+  storeKeys,
+  withCurrentTasks,
+} from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import { parseBackup, writeBackup } from "./backup-file.ts";
 
@@ -87,10 +94,10 @@ async function planRestore(
     if (backup?.succeeded === false) throw new Error("the current state could not be backed up first");
     const content = found.get(storeKeys.pendingRestore);
     if (!content) throw new Error("the request has no backup. Send it again");
-    const contents = await parseBackup(content);
+    const [current, contents] = [migratedContents(found), migratedContents(await parseBackup(content))];
     // `mesolite restore` leaves unaffected tasks running. Only the next leader can merge them, because nothing changes any more.
-    const wanted = isStaged ? withCurrentTasks(found, contents) : contents;
-    return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(found, wanted, Date.now())) };
+    const wanted = isStaged ? withCurrentTasks(current, contents) : contents;
+    return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(current, wanted, Date.now())) };
   } catch (error) {
     log.error(`Failed to restore the state from ${source}; the state is unchanged: ${errorMessage(error)}`);
     return { result: { location, succeeded: false, error: errorMessage(error) } };

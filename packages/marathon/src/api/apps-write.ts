@@ -20,7 +20,7 @@ import { forbidden } from "../permissions/permissions.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { RawApp, App } from "../runspec/app/app.ts";
 import { checkRawApp, newApp, readRawApp, updatedApp } from "../runspec/app/read-app.ts";
-import { withKeptLabels, withoutStalePin } from "../runspec/app/with-kept-labels.ts";
+import { withKeptSettings, withoutStalePin } from "../runspec/app/compose-settings.ts";
 import { violation } from "../runspec/failure.ts";
 import { appAt, podAt } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
@@ -183,7 +183,7 @@ export function resolveApp(now: ReadContext, sent: RawApp, options: ResolveOptio
       : err({ kind: "appNotFound", id, version: wanted.value });
   }
   if (!current) return mayCreate ? newApp(raw, "/", config, version, groups) : err({ kind: "appNotFound", id });
-  const next = withKeptLabels(withoutStalePin(raw, current), current, !partial);
+  const next = withoutStalePin(withKeptSettings(raw, current, !partial), current);
   return partial ? ok(updatedApp(current, next, config, version, groups)) : newApp({ ...next, id }, "/", config, version, groups);
 }
 

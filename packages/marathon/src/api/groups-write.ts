@@ -1,7 +1,7 @@
 import { groupPatchSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { withinLimits } from "../runspec/app/autoscale-settings.ts";
-import { withKeptLabels } from "../runspec/app/with-kept-labels.ts";
+import { withKeptSettings } from "../runspec/app/compose-settings.ts";
 import { violation } from "../runspec/failure.ts";
 import { type RawGroup, readGroup } from "../runspec/read-group.ts";
 import { absoluteId, checkId, isWithin, parentId } from "../runspec/path-id.ts";
@@ -94,7 +94,7 @@ export function groupEdit(now: ReadContext, id: string, raw: RawGroup): Edit {
   const { config, root } = now.state;
   const readApp: ReadApp = (app, appId) => {
     const current = root.apps.get(appId);
-    return withoutInstances(now.state, withKeptLabels(app, current, true), current, true);
+    return withoutInstances(now.state, withKeptSettings(app, current, true), current, true);
   };
   return (draft) => updateGroup(draft, id, raw, config, readApp);
 }

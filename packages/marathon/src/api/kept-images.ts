@@ -1,9 +1,7 @@
 import type { KeptImage } from "@mesolite/api";
-import { isComposeService } from "@mesolite/base";
 import { holdsData, removedServices } from "../objections/hidden-data.ts";
 import { viewOf } from "../permissions/permissions.ts";
-import { absoluteId, parentId } from "../runspec/path-id.ts";
-import { appsWithin } from "../runspec/root.ts";
+import { absoluteId } from "../runspec/path-id.ts";
 import { serviceDataOf } from "../state/service-origins.ts";
 import type { Read } from "./request.ts";
 import { json } from "./responses.ts";
@@ -11,7 +9,7 @@ import { json } from "./responses.ts";
 /** Lists the images of a project's services that have a writable volume, and of its removed services whose data remains. */
 export const listKeptImages: Read = (state, _params, request) => {
   const [groupId, canView] = [absoluteId(request.query["group"]?.[0] ?? "/"), viewOf(state, request)];
-  const deployed = appsWithin(state.root, groupId).filter((app) => parentId(app.id) === groupId && isComposeService(app));
+  const deployed = state.projects.get(groupId)?.services.flatMap((id) => state.root.apps.get(id) ?? []) ?? [];
   const images = [...deployed.map(serviceDataOf), ...removedServices(state, groupId)]
     .filter(
       ({ id, mounts }) =>

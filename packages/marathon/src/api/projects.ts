@@ -1,11 +1,11 @@
 /** The routes that read, stop, start and restart projects. Apache Marathon has none of them. */
 import type { Project, ProjectList } from "@mesolite/api";
-import { isComposeService, ok } from "@mesolite/base";
+import { ok } from "@mesolite/base";
 import { type Edit, markRestart, type UpdateOptions, updateRoot } from "../deployments/update-root.ts";
 import { type CanView, forbidden, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import { byParent, ownAppsOf, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
+import { ownAppsOf, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { isActive, type StoredProject } from "../state/project-state.ts";
@@ -19,8 +19,8 @@ import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 
 export const listProjects: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
-  const ids = [...state.root.apps.values()].flatMap((app) => (isComposeService(app) && canView(app.id) ? app.id : [])).sort();
-  const projects = [...byParent(ids, String)].map(([id, services]) => ({ ...state.projects.get(id), id, services }));
+  const visible = state.projects.all().filter(({ services }) => services.some(canView));
+  const projects = visible.toSorted((a, b) => (`${a.id}/` < `${b.id}/` ? -1 : 1));
   const write = (project: StoredProject): string => JSON.stringify(projectJson(state, project, canView));
   return { status: 200, body: objectPieces<ProjectList>("projects", arrayPieces(projects, write)) };
 };

@@ -1,11 +1,11 @@
 /** Serves `PUT /v2/volumes/ID/size`, which edits the definitions that mount a volume. It is a Mesolite extension. */
 import { type JobDefinition as Job, type NamedVolume, type Volume, volumeSizeSchema } from "@mesolite/api";
-import { labelsWith, propertiesOf, volumeLimitMiB } from "@mesolite/base";
 import { nextVersion, synchronousEdit, updateRoot } from "../deployments/update-root.ts";
 import { saveJob } from "../jobs/save-jobs.ts";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
 import { invalid } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
+import { withLabelsOfFields } from "../runspec/app/compose-settings.ts";
 import { fullVolumeName } from "../runspec/app/named-mounts.ts";
 import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import { violation } from "../runspec/failure.ts";
@@ -72,13 +72,7 @@ function resizedApp(app: App, volume: Volume, size: number | undefined, version:
     return podAsApp({ ...pod, version, volumes }, versionInfo);
   }
   const volumes = container?.volumes.map((one) => withSize(one, one.containerPath, id, volume, size)) ?? [];
-  return {
-    ...app,
-    version,
-    versionInfo,
-    labels: labelsFor(app, volume, size),
-    container: container && { ...container, volumes },
-  };
+  return withLabelsOfFields({ ...app, version, versionInfo, container: container && { ...container, volumes } });
 }
 
 function resizedJob(job: Job, volume: Volume, size: number | undefined): Job {
@@ -96,11 +90,4 @@ function withSize<Entry extends { readonly persistent?: object | undefined; read
   const { persistent, named } = entry;
   if (named && fullVolumeName(named.name, definitionId) === name) return { ...entry, named: { ...named, size } };
   return persistent && name === undefined && path === containerPath ? { ...entry, persistent: { ...persistent, size } } : entry;
-}
-
-/** In a Compose service, the default size is a limit only if a label says so. */
-function labelsFor({ labels }: App, { name, containerPath }: Volume, size: number | undefined): App["labels"] {
-  const owner = propertiesOf({ labels });
-  if (name !== undefined || volumeLimitMiB(size, containerPath, owner) === size) return labels;
-  return labelsWith({ limitedVolumes: [...(owner.limitedVolumes ?? []), containerPath] }, labels);
 }

@@ -1,18 +1,29 @@
 /** The migrations of Marathon's store and its backups. See `Migrations` for the rules. A new field with a default needs none. */
-import { Migrations, type Put, type StoreMigration } from "@mesolite/base";
-import { encodeUtf8 } from "@mesolite/wire";
+import { isSameJson, labelOf, migrateStore, Migrations, type Put, type StoreMigration } from "@mesolite/base";
+import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import type { JobRun } from "../model/job-run.ts";
+import type { App } from "../runspec/app/app.ts";
+import { withFieldsOfLabels } from "../runspec/app/compose-settings.ts";
 import type { StoredJob } from "../runspec/job/run-spec.ts";
+import { byParent } from "../runspec/root.ts";
+import type { StoredProject } from "../state/project-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { type Contents, keysWith, read } from "./stored-records.ts";
+import { type Contents, keysWith, read, records } from "./stored-records.ts";
 
 export const migrations = new Migrations<StoreMigration>("Marathon's state", [
   { format: 2, after: "0.1.0", apply: forgetReservationsToDestroy },
   { format: 3, after: "0.1.0", apply: promoteEachApp },
   { format: 4, after: "0.1.0", apply: recordFailedRanks },
   { format: 5, after: "0.5.0", apply: unwrapJobCommands },
+  { format: 6, after: "0.5.0", apply: readServiceLabels },
+  { format: 7, after: "0.5.0", apply: recordProjects },
 ]);
+
+/** A restore compares the records of a backup with the current ones, so both need the same format. */
+export function migratedContents(store: Contents): Contents {
+  return migrateStore(migrations, store).contents;
+}
 
 /** These included reservations that no client had deleted. Marathon discovers and retains the volumes that still exist. */
 function forgetReservationsToDestroy(store: Contents): readonly Put[] {
@@ -46,6 +57,40 @@ function unwrapJobCommands(store: Contents): readonly Put[] {
       return job && { ...run, job };
     }),
   ];
+}
+
+/** A Compose service had only labels, and a size of 1,024 MiB meant no limit. Its versions stay, so no task restarts. */
+function readServiceLabels(store: Contents): readonly Put[] {
+  const prefixes = ["apps/", "versions/", "root-versions/", "release-contents/", "deployments/"];
+  return prefixes.flatMap((prefix) =>
+    withServiceLabel(store, prefix).flatMap((key) => {
+      const record = read<object>(store, key);
+      let isChanged = false;
+      const text = JSON.stringify(record, (_, value: Partial<App> | null) => {
+        const app = value?.versionInfo?.lastScalingAt && !value.pod ? withFieldsOfLabels(value as App) : value;
+        isChanged ||= !Object.is(app, value);
+        return app;
+      });
+      return isChanged ? { key, value: encodeUtf8(text) } : [];
+    }),
+  );
+}
+
+/** A project was only a group whose apps had a label. */
+function recordProjects(store: Contents): readonly Put[] {
+  const apps = withServiceLabel(store, storeKeys.app("/")).flatMap((key) => read<App>(store, key) ?? []);
+  const servicesById = byParent(apps.flatMap(({ id, compose }) => (compose ? id : [])).sort(), String);
+  const recorded = new Map(records<StoredProject>(store, storeKeys.project("/")).map((project) => [project.id, project]));
+  return [...new Set([...servicesById.keys(), ...recorded.keys()])].flatMap((id) => {
+    const [key, project, services] = [storeKeys.project(id), recorded.get(id), servicesById.get(id)];
+    if (!services) return { key, value: undefined };
+    return isSameJson(services, project?.services) ? [] : putOf(key, { ...project, id, services });
+  });
+}
+
+/** Saves parsing the other records. */
+function withServiceLabel(store: Contents, prefix: string): readonly string[] {
+  return keysWith(store, prefix).filter((key) => decodeUtf8(store.get(key)!).includes(labelOf("composeService")));
 }
 
 /** @param change returns the new record, or undefined to keep it */

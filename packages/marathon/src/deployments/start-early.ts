@@ -2,7 +2,6 @@
  * Lets an app start as soon as its own dependencies allow it, without waiting for the other apps of earlier steps. Definitions that
  * use only the fields of Apache Marathon keep its strict steps.
  */
-import { propertiesOf } from "@mesolite/base";
 import { type Deployment, type DeploymentPlan, isBusyWith, type Need } from "../model/deployment.ts";
 import { type Instance, isNew } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -19,7 +18,7 @@ const maxLinks = 2_000;
 export function needsOf(root: Root, { apps }: RootChange, migrations: readonly string[]): DeploymentPlan["needs"] {
   const ids = Object.keys(apps);
   const optsIn = (app: App | null | undefined): boolean =>
-    (app?.lifecycle ?? app?.dependencyOptions ?? propertiesOf(app).composeService) !== undefined;
+    (app?.lifecycle ?? app?.dependencyOptions ?? app?.compose) !== undefined;
   let left = maxLinks - ids.length;
   if (left < 0 || !ids.some((id) => optsIn(apps[id]?.after))) return undefined;
   const ofApp = (app: App): Need[] | undefined => {

@@ -1,11 +1,12 @@
 import type { Difference } from "@mesolite/api";
+import { isViewPath } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { definitionToJson } from "../runspec/definition-json.ts";
 
-/** Returns the fields that differ between two definitions of an app, ignoring the version fields. */
+/** Returns the fields that differ between two definitions of an app, ignoring the version fields and the labels that repeat a field. */
 export function differencesOf(before: App, after: App): Difference[] {
   const [old, now] = [before, after].map((app) => ({ ...definitionToJson(app), version: undefined, versionInfo: undefined }));
-  return differencesBetween(old, now);
+  return differencesBetween(old, now).filter(({ path }) => !isViewPath(path));
 }
 
 export function differencesBetween(before: unknown, after: unknown): Difference[] {

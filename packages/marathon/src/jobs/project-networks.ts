@@ -1,5 +1,5 @@
 import type { JobDefinition as Job } from "@mesolite/api";
-import { isComposeService, maxNetworksPerContainer } from "@mesolite/base";
+import { maxNetworksPerContainer } from "@mesolite/base";
 import { hasOwnDeployer } from "../permissions/joined-networks.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { isWithin, parentId } from "../runspec/path-id.ts";
@@ -29,8 +29,8 @@ function projectsOf(root: Root): Projects {
   const known = projects.get(root);
   if (known) return known;
   const byGroup = new Map<string, Set<string>>();
-  for (const { id, labels, networks } of root.apps.values()) {
-    if (!isComposeService({ labels })) continue;
+  for (const { id, compose, networks } of root.apps.values()) {
+    if (!compose) continue;
     const group = id.slice(0, id.lastIndexOf("/"));
     const names = byGroup.get(group) ?? new Set();
     const ids = networks.flatMap(({ name }) => (name?.startsWith("/") ? name : []));

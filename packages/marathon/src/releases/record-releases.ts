@@ -1,6 +1,6 @@
 /** Records the updates of whole groups as releases. */
 import type { Release } from "@mesolite/api";
-import { isSameJson, propertyAt } from "@mesolite/base";
+import { isSameJson } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { type Edit, type PreparedUpdate, type RootUpdate, type UpdateOptions, updateRoot } from "../deployments/update-root.ts";
 import { differencesOf } from "../dry-run/differences.ts";
@@ -190,9 +190,9 @@ function* changesBetween(before: readonly App[], after: readonly App[]): Sliced<
 }
 
 function fieldOf(path: string): string | undefined {
-  if (/^\/(container\/docker\/image|containers\(\d+\)\/image)/.test(path) || propertyAt(path) === "imageId") return "image";
+  if (/^\/(container\/docker\/image|containers\(\d+\)\/image)/.test(path) || path === "/compose/imageId") return "image";
   if (/^(\/container)?\/volumes/.test(path)) return path.includes("/files") ? "files" : "volumes";
-  return propertyAt(path) ? undefined : /\w+/.exec(path)?.[0];
+  return path.startsWith("/compose") ? undefined : /\w+/.exec(path)?.[0];
 }
 
 /** Keeps the target of a rollback, however many releases have failed since. */

@@ -1,5 +1,5 @@
 /** A rollback does not undo the move of a Compose project to the cluster network, which would end its isolation. */
-import { isComposeService, networkLabels } from "@mesolite/base";
+import { networkLabels } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { parentId } from "../runspec/path-id.ts";
 import type { KeptRelease } from "../state/release-state.ts";
@@ -7,8 +7,7 @@ import type { KeptRelease } from "../state/release-state.ts";
 /** Returns the services on the cluster network, if the project has moved there since the release `target`. */
 export function movedSince(target: KeptRelease, later: readonly KeptRelease[]): readonly App[] {
   const onNetwork = (release: KeptRelease | undefined): readonly App[] =>
-    release?.content.apps.filter(({ labels, networks }) => isComposeService({ labels }) && networks[0]?.name?.startsWith("/")) ??
-    [];
+    release?.content.apps.filter(({ compose, networks }) => compose && networks[0]?.name?.startsWith("/")) ?? [];
   return onNetwork(target).length > 0 ? [] : onNetwork(later.findLast(({ outcome }) => outcome === "succeeded"));
 }
 

@@ -1,8 +1,9 @@
 /** Adapts a definition of an earlier release to what has happened to its volumes since. */
 import type { NamedVolume, PodVolume } from "@mesolite/api";
-import { labelsWith, propertiesOf, unlimitedVolumeMiB } from "@mesolite/base";
+import { type AppProperties, propertiesOf, volumeLimitMiB } from "@mesolite/base";
 import { withSuccessors } from "../deployments/follow-copies.ts";
 import type { App } from "../runspec/app/app.ts";
+import { withLabelsOfFields } from "../runspec/app/compose-settings.ts";
 import { fullVolumeName, namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { podAsApp } from "../runspec/pod/pod-as-app.ts";
@@ -26,32 +27,27 @@ export function withCurrentData(state: MarathonState, released: App, usedThen: R
     healthOf(state, current) !== "never";
   const placed = isPlaced ? current : app;
   if (pod) {
-    const volumes = pod.volumes.map((one) => withCurrentSize(state, id, one, one.name));
+    const volumes = pod.volumes.map((one) => withCurrentSize(state, app, one, one.name));
     const { placement } = (placed.pod ?? pod).scheduling;
     return podAsApp({ ...pod, volumes, scheduling: { ...pod.scheduling, placement } }, app.versionInfo);
   }
-  const { limitedVolumes } = propertiesOf(sharesLocal ? current : app);
-  return {
-    ...app,
-    constraints: placed.constraints,
-    labels: labelsWith({ limitedVolumes }, app.labels),
-    container: { ...container, volumes: container.volumes.map((one) => withCurrentSize(state, id, one, one.containerPath)) },
-  };
+  const volumes = container.volumes.map((one) => withCurrentSize(state, app, one, one.containerPath));
+  return withLabelsOfFields({ ...app, constraints: placed.constraints, container: { ...container, volumes } });
 }
 
 function withCurrentSize<Entry extends Pick<PodVolume, "named" | "persistent">>(
   { root, volumes }: MarathonState,
-  id: string,
+  app: App,
   entry: Entry,
   path: string,
 ): Entry {
-  const { named, persistent } = entry;
+  const [{ id }, { named, persistent }] = [app, entry];
   const current = root.apps.get(id) ?? { id };
   if (named) {
     const name = fullVolumeName(named.name, id);
     const stored = volumes.named.get(name)?.volumes[0];
     const mount = namedMountsOf(current).find((one) => one.name === name);
-    return stored ? { ...entry, named: { ...named, size: mount ? mount.size : sizeOf(stored.sizeMiB, named) } } : entry;
+    return stored ? { ...entry, named: { ...named, size: mount ? mount.size : sizeOf(stored.sizeMiB, named, path) } } : entry;
   }
   if (!persistent) return entry;
   const defined = localVolumesOf(root.apps.get(id) ?? {}).find(({ containerPath }) => containerPath === path);
@@ -59,14 +55,19 @@ function withCurrentSize<Entry extends Pick<PodVolume, "named" | "persistent">>(
     .ofApp(id)
     .flatMap((kept) => (isOldCopy(kept) ? [] : kept.volumes))
     .find(({ containerPath }) => containerPath === path);
-  const size = defined ? defined.persistent.size : sizeOf(retained?.sizeMiB, persistent);
+  const size = defined ? defined.persistent.size : sizeOf(retained?.sizeMiB, persistent, path, propertiesOf(app));
   return { ...entry, persistent: { ...persistent, size } };
 }
 
 /** A mount volume has its whole disk, whatever size it requested. */
-function sizeOf(reservedMiB: number | undefined, { type, size }: Pick<NamedVolume, "type" | "size">): number | undefined {
+function sizeOf(
+  reservedMiB: number | undefined,
+  { type, size }: Pick<NamedVolume, "type" | "size">,
+  path: string,
+  owner?: AppProperties,
+): number | undefined {
   if (reservedMiB === undefined || type === "mount") return size;
-  return reservedMiB === unlimitedVolumeMiB ? undefined : reservedMiB;
+  return volumeLimitMiB(reservedMiB, path, owner);
 }
 
 /** Replaces the per-instance volumes whose data has become a named volume. The retained originals are out of date. */

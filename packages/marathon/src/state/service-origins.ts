@@ -1,5 +1,5 @@
 import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
-import { isSameJson, propertiesOf } from "@mesolite/base";
+import { isSameJson } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { type DataMount, dataOf } from "../runspec/app/data-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
@@ -46,7 +46,7 @@ export function serviceDataOf(app: App): ServiceData {
     id: app.id,
     program,
     image: app.container?.docker?.image ?? "",
-    imageId: propertiesOf(app).imageId,
+    imageId: app.compose?.imageId,
     mounts: dataOf(app),
   };
 }

@@ -1,5 +1,5 @@
 /** Chooses the tasks that run a volume's `before` and `after` commands. */
-import { type BackupHook, oneLine, propertiesOf } from "@mesolite/base";
+import { type BackupHook, oneLine } from "@mesolite/base";
 import type { Instance } from "../model/instance.ts";
 import type { VolumePart, VolumeSet } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -39,7 +39,7 @@ export function hookProblem(state: MarathonState, set: VolumeSet): string | unde
 }
 
 function hasName(app: App, name: string): boolean {
-  return absoluteId(name, parentId(app.id)) === app.id || propertiesOf(app).composeService === name;
+  return absoluteId(name, parentId(app.id)) === app.id || app.compose?.service === name;
 }
 
 /** In a pod, the commands run in the first running container that mounts the volume. */

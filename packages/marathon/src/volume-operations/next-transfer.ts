@@ -1,4 +1,4 @@
-import { type CopyTransfer, isStoredImage, propertiesOf, type PullTransfer, type SavedData, type Transfer } from "@mesolite/base";
+import { type CopyTransfer, isStoredImage, type PullTransfer, type SavedData, type Transfer } from "@mesolite/base";
 import { must } from "@mesolite/base";
 import {
   isReplacing,
@@ -55,7 +55,7 @@ function pullOf(state: MarathonState, record: VolumeOperationRecord): PullTransf
       kind: "pull",
       image: image.image,
       forcePullImage,
-      imageIds: propertiesOf(app).imageId?.match(/sha256:[0-9a-f]{64}/g) ?? undefined,
+      imageIds: app?.compose?.imageId?.match(/sha256:[0-9a-f]{64}/g) ?? undefined,
       owner: { frameworkId: state.frameworkId ?? "", executorId: task?.id ?? id, roles: [app.role] },
       secret: pullConfig ? secretName(app.secrets, pullConfig.secret) : registrySecretOf(state, appId, image.image),
     };

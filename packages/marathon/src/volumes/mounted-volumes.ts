@@ -8,6 +8,7 @@ import { isVolumeLost } from "../state/volume-reports.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import { declaredDisk, usersOfVolume } from "../state/volume-users.ts";
 import { volumesAtLaunch } from "./reuse-retained.ts";
+import { wantedSize } from "./volume-sizes.ts";
 
 type View = Pick<MarathonState, "root" | "jobs" | "volumes" | "instances">;
 
@@ -48,11 +49,14 @@ export function mountedVolumes(state: View, app: App, instances?: readonly Insta
 export function requestFor(
   state: View,
   app: App | null,
-  { name, containerPath }: ReservedVolume,
+  volume: ReservedVolume,
 ): Pick<MountedVolume, "wantedMiB" | "isWholeDisk"> | undefined {
+  const { name, containerPath } = volume;
   const disk =
     name === undefined
       ? localVolumesOf(app ?? {}).find((one) => one.containerPath === containerPath)?.persistent
       : usersOfVolume(state, name).length > 0 && declaredDisk(state, name);
-  return disk ? { wantedMiB: reservedMiB(disk), isWholeDisk: disk.type === "mount" } : undefined;
+  if (!disk) return undefined;
+  const owner = name === undefined && app ? app : undefined;
+  return { wantedMiB: wantedSize(state.volumes, volume, reservedMiB(disk), owner), isWholeDisk: disk.type === "mount" };
 }

@@ -11,7 +11,7 @@ import type { Refusal } from "../refusal.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { isWithin, parentId } from "../runspec/path-id.ts";
-import { appsWithin, type RootChange } from "../runspec/root.ts";
+import { type RootChange } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
 import { liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
@@ -55,7 +55,7 @@ export function removalRefusal(state: MarathonState, caller: Caller, removal: Re
   const { id } = removal;
   const volumes = destroyedBy(state, removal, change);
   const [obstacle] = volumes.flatMap((volume) => deletionRefusal(state, caller, volume) ?? []);
-  const services = appsWithin(state.root, id).filter((app) => parentId(app.id) === id && isComposeService(app));
+  const services = state.projects.get(id)?.services.flatMap((appId) => state.root.apps.get(appId) ?? []) ?? [];
   if (obstacle || services.length === 0) return obstacle;
   const mounted = new Set(services.flatMap(volumeNamesOf));
   const other = volumes

@@ -12,10 +12,16 @@ type Owner = Pick<App, "labels"> | undefined;
 
 /**
  * Returns the limit that the agent enforces for a volume of this size, or Infinity.
- * @param app the app of a per-instance volume, because the default size of a Compose service is not a limit
+ * @param app the app of a per-instance volume, whose labels the agent considers too
  */
 export function limitMiB(sizeMiB: number, containerPath = "", app?: Owner): number {
   return volumeLimitMiB(sizeMiB, containerPath, propertiesOf(app)) ?? Infinity;
+}
+
+/** Returns the size that a definition asks of an existing volume. One that has no limit, and gets none, stays as it is. */
+export function wantedSize({ reports }: VolumeFacts, volume: ReservedVolume, requestedMiB: number, app?: Owner): number {
+  const { containerPath, sizeMiB = reports.get(volume.uuid)?.sizeMiB ?? requestedMiB } = volume;
+  return [requestedMiB, sizeMiB].every((size) => limitMiB(size, containerPath, app) === Infinity) ? sizeMiB : requestedMiB;
 }
 
 export function usageOf(
@@ -38,13 +44,14 @@ export function usageOf(
  * @param spareMiB disk that is already reserved for the growth
  */
 export function sizeAtLaunch(
-  { reports }: VolumeFacts,
+  facts: VolumeFacts,
   volume: ReservedVolume,
-  wantedMiB: number,
+  requestedMiB: number,
   app?: Owner,
   spareMiB = 0,
 ): number {
-  const report = reports.get(volume.uuid);
+  const wantedMiB = wantedSize(facts, volume, requestedMiB, app);
+  const report = facts.reports.get(volume.uuid);
   const { usedMiB = Infinity, freeMiB = Infinity } = report ?? {};
   const { containerPath, sizeMiB = report?.sizeMiB ?? wantedMiB } = volume;
   const limit = limitMiB(wantedMiB, containerPath, app);

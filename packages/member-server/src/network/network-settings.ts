@@ -1,5 +1,5 @@
 /** The `network.*` settings. They reach the daemons through a file, so a change restarts nothing. */
-import { isComposeService, labelOf, ok, oneLine, type Result } from "@mesolite/base";
+import { ok, oneLine, type Result } from "@mesolite/base";
 import {
   capacityText,
   changeRange,
@@ -50,12 +50,12 @@ function newRange(edits: readonly SettingEdit[]): string | undefined {
 }
 
 async function hostPortNotes(master: MasterContext, state: ClusterState): Promise<string[]> {
-  const fields = ["apps", "id", "labels", labelOf("composeService"), "networks", "mode"];
+  const fields = ["apps", "id", "compose", "service", "networks", "mode"];
   const request = master.marathon().apps.list({ fields, signal: AbortSignal.timeout(marathonTimeoutMs) });
   const apps = await request.catch(() => undefined);
   if (!apps) return ["Marathon does not respond. To list the Compose projects that are not isolated yet, repeat this change"];
   const projects = apps
-    .filter(({ labels, networks }) => isComposeService({ labels }) && networks?.some(({ mode }) => mode === "container/bridge"))
+    .filter(({ compose, networks }) => compose && networks?.some(({ mode }) => mode === "container/bridge"))
     .map(({ id }) => id.slice(0, id.lastIndexOf("/")) || "/");
   if (projects.length === 0) return [];
   const names = oneLine([...new Set(projects)].sort().join(", "), 2_000);

@@ -15,6 +15,7 @@ export interface AppPort {
   readonly hostPort?: number;
   readonly networkNames?: readonly string[];
   readonly clusterPort?: number;
+  readonly hostProtocol?: string;
 }
 
 export function portsOf(app: App): readonly AppPort[] {

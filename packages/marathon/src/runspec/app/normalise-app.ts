@@ -1,5 +1,6 @@
 import { appFields } from "@mesolite/api";
 import type { App, Artifact, RawApp } from "./app.ts";
+import { withFieldsOfLabels, withLabelsOfFields } from "./compose-settings.ts";
 import { hasNamedVolumes, namedVolumeRole, writesNamedVolume } from "./named-mounts.ts";
 import { normaliseCheck, normaliseHealthChecks, normaliseReadinessCheck } from "./normalise-checks.ts";
 import {
@@ -34,14 +35,14 @@ const archive = /^[^?#]*\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)(?:$|[?#])/
  * still be 0.
  */
 export function normaliseApp(given: RawApp, base: string, defaults: AppDefaults, version: string): App {
-  const raw = withImpliedFields(given, base);
+  const raw = withImpliedFields(withFieldsOfLabels(given), base);
   const networks = normaliseNetworks(raw, defaults);
   const portDefinitions = normalisePortDefinitions(raw, networks);
   const container = normaliseContainer(raw, networks);
   const hasPorts =
     (raw.portDefinitions?.length ?? 0) > 0 || (portDefinitions?.length ?? 0) > 0 || (container?.portMappings?.length ?? 0) > 0;
   const id = absoluteId(raw.id ?? "/", base);
-  return definitionOf(appFields, raw, {
+  const app = definitionOf(appFields, raw, {
     id,
     lifecycle: raw.lifecycle === "service" ? undefined : raw.lifecycle,
     executorResources: executorResources(raw),
@@ -71,6 +72,7 @@ export function normaliseApp(given: RawApp, base: string, defaults: AppDefaults,
     version,
     versionInfo: { lastScalingAt: version, lastConfigChangeAt: version },
   });
+  return withLabelsOfFields(app);
 }
 
 /** Volumes cannot be reserved for the role "*", so an app with volumes gets another default. */

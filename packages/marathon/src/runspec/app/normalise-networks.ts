@@ -125,5 +125,7 @@ function toPortMapping(raw: RawPortMapping, isBridge: boolean, servicePort: numb
     labels: raw.labels ?? {},
     networkNames: raw.networkNames,
     clusterPort: raw.clusterPort,
+    hostProtocol: raw.hostProtocol,
+    isKept: raw.isKept,
   };
 }

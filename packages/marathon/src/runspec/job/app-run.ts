@@ -1,6 +1,6 @@
 /** Derives the settings of a job with `run.app` from its app. */
 import type { JobDefinition as Job } from "@mesolite/api";
-import { networkLabels, propertiesOf } from "@mesolite/base";
+import { networkLabels } from "@mesolite/base";
 import type { App, Container } from "../app/app.ts";
 import { fullVolumeName } from "../app/named-mounts.ts";
 
@@ -14,7 +14,7 @@ const instanceParameters = /^(p|P|publish|publish-all|name|ip6?|mac-address|net(
 export function runOfApp(app: App, own: App, { entrypoint }: Job["run"]): App {
   const hasCommand = own.cmd !== undefined || entrypoint !== undefined || !!own.args?.length;
   const keepsEntrypoint = own.cmd === undefined && entrypoint === undefined;
-  const leading = keepsEntrypoint ? (app.args?.slice(0, propertiesOf(app).entrypointArgs ?? 0) ?? []) : [];
+  const leading = keepsEntrypoint ? (app.args?.slice(0, app.compose?.entrypointArgs ?? 0) ?? []) : [];
   const isReplaced = (key: string): boolean =>
     (key === "entrypoint" && !keepsEntrypoint) || (/^u(ser)?$/.test(key) && own.user !== undefined);
   const { container } = app;
@@ -31,6 +31,7 @@ export function runOfApp(app: App, own: App, { entrypoint }: Job["run"]): App {
     defaultUser: own.defaultUser ?? app.defaultUser,
     env: { ...app.env, ...own.env },
     secrets: { ...app.secrets, ...own.secrets },
+    compose: app.compose,
     labels: { ...app.labels, ...own.labels },
     fetch: [...app.fetch, ...own.fetch],
     constraints: [...app.constraints, ...own.constraints],

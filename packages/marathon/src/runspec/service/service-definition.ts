@@ -13,7 +13,7 @@ import {
   type ServicePort,
   type ServiceRoute,
 } from "@mesolite/api";
-import { isComposeService, isSameJson, propertiesOf } from "@mesolite/base";
+import { isComposeService, isSameJson } from "@mesolite/base";
 import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
@@ -140,8 +140,8 @@ function underAccessRules(labelled: readonly Claim[], exposed: readonly Claim[],
 
 /** A Compose service has a fixed host port only if its file publishes the port on the agent. */
 export function publishedPortsOf(app: App): readonly string[] {
-  return portsOf(app).flatMap(({ hostPort, protocol, labels }) =>
-    hostPort ? (propertiesOf({ labels }).publishedProtocol ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
+  return portsOf(app).flatMap(({ hostPort, protocol, hostProtocol = protocol }) =>
+    hostPort ? hostProtocol.split(",").map((one) => `${hostPort}/${one}`) : [],
   );
 }
 
