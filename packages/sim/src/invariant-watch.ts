@@ -154,8 +154,9 @@ export class InvariantWatch {
     for (const { id, atMs } of state.projects.expiries.all()) this.#expiries.set(id, atMs);
     for (const [id, atMs] of this.#expiries) {
       if (state.projects.expiries.get(id)) continue;
-      // A project that is due is removed without a request.
-      if (atMs <= nowMs + state.jobs.cron.aheadMs) operators.marathon.writes.markUncertain((key) => key.startsWith(`${id}/`));
+      // A project that is due is removed without a request, and a crash may undo that. All other apps must stay as they are.
+      const isDue = atMs <= node.process.nowMs + state.jobs.cron.aheadMs;
+      if (isDue) operators.marathon.writes.markUncertain((key) => key.startsWith(`${id}/`));
       this.#expiries.delete(id);
     }
     checkOnePerAgent(state);

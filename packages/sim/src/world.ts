@@ -125,7 +125,6 @@ export class World {
   readonly backups = new MarathonBackups((isRawCopy) => {
     if (isRawCopy) this.clients.secrets?.allowReturn();
     this.watch.restored();
-    this.copies.restored();
     this.endpoints?.restored();
     this.clients.operators.marathon.restored();
   });
@@ -479,7 +478,7 @@ export class World {
         if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {
-        if (event.kind === "timer" && ["deploymentOverdue", "isolationDue", "expiryDue"].includes(event.timer.kind))
+        if (event.kind === "timer" && ["deploymentOverdue", "isolationDue"].includes(event.timer.kind))
           this.clients.operators.marathon.overdue();
         if (marathon) this.data.beforeStep(marathon.state, event);
         this.coverage.marathon(marathon, event);

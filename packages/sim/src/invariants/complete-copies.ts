@@ -46,12 +46,6 @@ export class CompleteCopies {
     }
   }
 
-  /** An operator who replaces a lost store with an old backup accepts the copies that the backup knows. */
-  restored(): void {
-    this.#superseded.clear();
-    for (const [uuid, volume] of this.#created) this.#created.set(uuid, { ...volume, successorOf: undefined });
-  }
-
   launchesOn(uuid: string): number {
     return this.#launches.get(uuid) ?? 0;
   }

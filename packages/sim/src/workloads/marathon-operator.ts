@@ -436,7 +436,7 @@ export class MarathonOperator {
   }
 
   /**
-   * Called when Marathon is about to change apps on a timer, as in a rollback or an expiry. The time at which that is persisted is
+   * Called when Marathon is about to change apps on a timer, as in a rollback. The time at which that is persisted is
    * unknown, so it is treated as a pending write.
    */
   overdue(): void {
