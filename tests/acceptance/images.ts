@@ -21,13 +21,18 @@ fi
 exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c wal_level=minimal -c max_wal_senders=0
 `;
 
+/** Debian's nginx would create them in a directory that the images lack. */
+export const nginxTempPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
+  .map((name) => `${name}_temp_path /tmp/${name};`)
+  .join(" ");
+
 const nginxConfig = `daemon off;
 user shop;
 pid /tmp/nginx.pid;
 events {}
 http {
   access_log off;
-  ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /tmp/${name};`).join(" ")}
+  ${nginxTempPaths}
   server { listen 8080; root /usr/share/nginx/html; }
 }
 `;
@@ -73,11 +78,11 @@ export function importImages(socket: string): void {
   });
 }
 
-/** `box:debian` is a base for applications: BusyBox, whose `httpd` runs CGI scripts, and the clients of PostgreSQL and Redis. */
+/** `box:debian` is a base for applications: BusyBox, whose `httpd` runs CGI scripts, nginx, and the clients of PostgreSQL and Redis. */
 export function importBoxImage(socket: string): void {
   const postgres = `/usr/lib/postgresql/${readdirSync("/usr/lib/postgresql").at(-1)}/bin`;
   importImage(socket, "box:debian", {
-    programs: ["/bin/busybox", `${postgres}/psql`, "/usr/bin/redis-cli"],
+    programs: ["/bin/busybox", "/usr/sbin/nginx", `${postgres}/psql`, "/usr/bin/redis-cli"],
     links: busyBoxLinks(),
     changes: ['CMD ["sleep", "100000"]', `ENV PATH=/bin:/usr/bin:${postgres} PGUSER=postgres PGHOST=db`],
   });

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Program } from "../../support/program.ts";
 import { addressOf, addUser, on, poll, runningIds, step, engineOfLaptop } from "../cluster.ts";
-import { importBoxImage } from "../images.ts";
+import { importBoxImage, nginxTempPaths } from "../images.ts";
 import { requestsOf, startLoad } from "../web.ts";
 
 const page = (query: string): string => `#!/bin/sh
@@ -41,8 +41,15 @@ secrets:
 `,
   "app/Dockerfile": `FROM box:debian
 HEALTHCHECK --interval=2s --retries=30 CMD wget -qO- http://127.0.0.1:8000/cgi-bin/page
-CMD ["httpd", "-f", "-p", "8000", "-h", "/app"]
+CMD httpd -p 127.0.0.1:8001 -h /app && exec /usr/sbin/nginx -e stderr -c /app/nginx.conf
 COPY . /app
+`,
+  // nginx serves the load, which would overflow the accept queue of BusyBox's httpd whenever the machine pauses.
+  "app/nginx.conf": `daemon off; master_process off; user root; pid /tmp/nginx.pid; events {}
+http {
+  access_log off; ${nginxTempPaths}
+  server { listen 8000; root /app; location /cgi-bin/ { proxy_pass http://127.0.0.1:8001; } }
+}
 `,
   "app/index.html": "blog",
   "app/cgi-bin/page": page("select title from posts"),
