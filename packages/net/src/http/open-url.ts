@@ -80,8 +80,8 @@ export async function readResponseText(message: IncomingMessage, maxBytes = defa
 }
 
 /**
- * Requests a URL, follows redirects, and returns the response with its body unread. Uses `node:http`, which loads much faster
- * than `fetch`.
+ * Requests a URL, follows redirects, and returns the response with its body unread. Uses `node:http`, because undici and `fetch`
+ * would slow down the start of every command (ADR 21).
  * @param url may contain credentials: `NAME:PASSWORD@` is sent as basic authentication, and `:TOKEN@` as a bearer token. They are
  * sent only to the URL's host, unless `trustsRedirects` is set
  */
