@@ -1,10 +1,10 @@
+import { constants } from "node:fs";
 import { posix } from "node:path";
 // oxlint-disable-next-line no-restricted-imports -- The source is a generator, and `finally` closes its file.
 import { pipeline } from "node:stream/promises";
 import { maxLogLineBytes } from "@mesolite/base";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
 import { type HttpResponse, taken } from "../http/http-response.ts";
-import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
 import { responseSignal } from "../http/incoming-request.ts";
 import { sendFile } from "../http/send-file.ts";
@@ -12,7 +12,6 @@ import { closeWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { withoutEscapes } from "./byte-names.ts";
 import type { ContinuousFile, FileChunk } from "./continuous-file.ts";
-import { modeText } from "./file-mode.ts";
 import { LineTimes } from "./line-times.ts";
 import type { DirectoryEntry, Page } from "./directory-listings.ts";
 import type { OpenedFile } from "./open-inside.ts";
@@ -240,4 +239,31 @@ function isDirectory(): HttpError {
 
 function notFound(): HttpError {
   return new HttpError(404, "");
+}
+
+/**
+ * Builds a Content-Disposition header for any file name (RFC 6266). Only ASCII is safe in headers, so other characters become `_`
+ * in `filename`, and `filename*` is added if that changed the name.
+ */
+function attachment(name: string): string {
+  const plain = name.replace(/[^\x20-\x7e]|["\\]/gu, "_");
+  if (plain === name) return `attachment; filename="${plain}"`;
+  const extended = encodeURIComponent(name).replace(/['()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
+  return `attachment; filename="${plain}"; filename*=UTF-8''${extended}`;
+}
+
+const typeLetters: Readonly<Record<number, string>> = {
+  [constants.S_IFDIR]: "d",
+  [constants.S_IFREG]: "-",
+  [constants.S_IFLNK]: "l",
+  [constants.S_IFIFO]: "p",
+  [constants.S_IFSOCK]: "s",
+  [constants.S_IFCHR]: "c",
+  [constants.S_IFBLK]: "b",
+};
+
+/** Formats a file mode like `ls -l`, as in `-rw-r--r--`. Like Mesos, it omits the setuid, setgid and sticky bits. */
+function modeText(mode: number): string {
+  const bits = [..."rwxrwxrwx"].map((letter, i) => (mode & (1 << (8 - i)) ? letter : "-")).join("");
+  return (typeLetters[mode & constants.S_IFMT] ?? "?") + bits;
 }
