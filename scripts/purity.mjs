@@ -1,5 +1,5 @@
 // Checks that the cores use no clock, unseeded randomness, promises or dynamic code. The compiler already hides process,
-// setTimeout and fetch from them (types: [], lib: ES2023), but it cannot hide these language features.
+// setTimeout and fetch from them (types: [], lib: ES2025), but it cannot hide these language features.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./prepare.mjs";

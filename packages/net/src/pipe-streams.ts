@@ -2,8 +2,8 @@
 import { pipeline, type Readable, type Writable } from "node:stream";
 
 /**
- * A `pipeline` for destinations that may already be closed, such as the response to a client that has disconnected. Newer versions
- * of Node.js then throw, and leave the other streams open.
+ * A `pipeline` for destinations that may already be closed, such as the response to a client that has disconnected. Node.js then
+ * throws, and leaves the other streams open.
  * @param onEnd called when all data is written, or when a failure has destroyed all streams
  */
 export function pipeStreams(streams: readonly [Readable, ...Writable[]], onEnd: (error: Error | null) => void = () => {}): void {

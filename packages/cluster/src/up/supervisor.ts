@@ -76,7 +76,7 @@ function oldGenerationLimit(): ResourceLimits {
 export class Supervisor<Ready> {
   readonly #options: SupervisorOptions<Ready>;
   readonly #timing: SupervisionTiming;
-  readonly #firstStart: FirstStart<Ready>;
+  readonly #firstStart = Promise.withResolvers<Ready>();
   /**
    * Settles with the result of the first start. A failed first start is not retried, because the user is waiting and can read the
    * error.
@@ -94,8 +94,7 @@ export class Supervisor<Ready> {
     this.#options = options;
     this.#timing = options.timing ?? defaultTiming;
     this.#backoffMs = this.#timing.initialBackoffMs;
-    this.#firstStart = firstStart();
-    this.started = this.#firstStart.settled;
+    this.started = this.#firstStart.promise;
     this.started.catch(() => {}); // Avoids an unhandled rejection if this start fails while the caller is still awaiting another supervisor.
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
@@ -174,19 +173,6 @@ export class Supervisor<Ready> {
       backoffMs,
     );
   }
-}
-
-interface FirstStart<Ready> {
-  readonly settled: Promise<Ready>;
-  resolve(ready: Ready): void;
-  reject(error: Error): void;
-}
-
-function firstStart<Ready>(): FirstStart<Ready> {
-  let resolve: FirstStart<Ready>["resolve"] = () => {};
-  let reject: FirstStart<Ready>["reject"] = () => {};
-  const settled = new Promise<Ready>((...settle) => ([resolve, reject] = settle));
-  return { settled, resolve: (ready) => resolve(ready), reject: (error) => reject(error) };
 }
 
 function send(worker: Worker, message: ToComponent): void {

@@ -61,7 +61,7 @@ test("a reader gets its initial data, a heartbeat and everything published since
   const { feed, open } = await bench();
   const client = await open();
   listen(client);
-  // Read the raw socket, because newer versions of Node merge several chunks into one data event.
+  // Read the raw socket, because Node.js merges several chunks into one data event.
   let sent = "";
   client.response.socket.on("data", (bytes: Buffer) => (sent += bytes.toString()));
   feed.publish(frame("too early"));

@@ -3,8 +3,7 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { writeChunks } from "./write-chunks.ts";
 
-/** Checks the bytes on the socket, so that the result does not depend on the Node version. */
-test("encodes chunks itself, because newer Node versions merge all writes of a turn into one chunk", async () => {
+test("encodes chunks itself, because Node.js merges all writes of a turn into one chunk", async () => {
   const socket = new PassThrough({ highWaterMark: 20 });
   const response = { socket, chunkedEncoding: true } as unknown as ServerResponse;
   expect(writeChunks(response, ["a", Buffer.from("bé")])).toBe(true);

@@ -6,8 +6,8 @@ const maxCopiedLength = 16 * 1024;
 const crlf = 0x0d0a;
 
 /**
- * Writes each piece of a streamed response as its own HTTP chunk, because some clients treat each chunk as one event. Newer
- * versions of Node merge all writes of one event loop iteration into one chunk, so this function encodes the chunks itself and
+ * Writes each piece of a streamed response as its own HTTP chunk, because some clients treat each chunk as one event. Node.js
+ * merges all writes of one event loop iteration into one chunk, so this function encodes the chunks itself and
  * sends them in one socket write. The headers must already have been sent (`flushHeaders`).
  * @param taken called when all pieces have been written or the connection has failed
  * @returns false if the socket buffer is full, in which case the caller should wait for `taken`

@@ -45,7 +45,7 @@ export async function throughProxy(
 
 /**
  * Returns the options for one HTTPS request on a connected socket. The request gets the socket only after the handshake, because
- * Node.js 24 resets one with unread data, such as the greeting of a fast server.
+ * the HTTP client of Node.js 26.15 resets a socket with unread data, such as the first handshake message of a fast server.
  */
 export function overSocket(options: ConnectionOptions, signal: AbortSignal): RequestOptions {
   return {

@@ -176,7 +176,7 @@ export class Http2Response implements ClientResponse {
     });
   }
 
-  /** Which headers Node.js rejects depends on its version. */
+  /** Node.js throws for headers that it rejects, and does not document which these are. */
   #send(sendHeaders: () => void): void {
     try {
       if (this.#isOpen) sendHeaders();

@@ -26,7 +26,7 @@ export function isHttp2Preface(bytes: Buffer): boolean {
 
 export const maxConcurrentStreams = 100;
 /**
- * Node.js 24 counts a cancelled stream until the next turn of the event loop, and resets new ones above the limit. With a trusted
+ * Node.js counts a cancelled stream until the next turn of the event loop, and resets new ones above the limit. With a trusted
  * proxy those belong to other users, so it gets more room.
  */
 const maxTrustedStreams = 250;

@@ -25,7 +25,7 @@ export function logUncaughtErrors(
   });
 }
 
-/** Node.js has already closed the file, and no code was interrupted, so the daemon can go on. Older versions only warn. */
+/** Node.js has already closed the file, and no code was interrupted, so the daemon can go on. */
 function isLeakedFile(error: unknown): error is Error {
   return error instanceof Error && error.message.startsWith("A FileHandle object was closed during garbage collection");
 }
