@@ -6,7 +6,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { hostname } from "node:os";
-import { defaultPath } from "@mesolite/base";
+import { defaultPath, shellWord } from "@mesolite/base";
 import { findProgram } from "@mesolite/containers";
 import { withoutPriority } from "@mesolite/containers/daemon-cgroups";
 import { TransferError } from "./transfer-context.ts";
@@ -157,25 +157,25 @@ function setupScript({ program, script, volumes, seesHost }: ConfinedCommand, is
       ? !["sys", "volumes", "lost+found"].includes(name)
       : systemDirectory.test(name) || [file, script].some((path) => path?.startsWith(`/${name}/`)),
   );
-  const links = shown.filter((entry) => entry.isSymbolicLink()).map(({ name }) => quote(`/${name}`));
-  const directories = shown.filter((entry) => entry.isDirectory()).map(({ name }) => quote(`/${name}`));
+  const links = shown.filter((entry) => entry.isSymbolicLink()).map(({ name }) => shellWord(`/${name}`));
+  const directories = shown.filter((entry) => entry.isDirectory()).map(({ name }) => shellWord(`/${name}`));
   const fstab = shown
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`))
     .map((name) => `/${name} ${root}/${name} none rbind\n`)
     .join("");
-  const mountPoint = (name: string): string => quote(`${root}/volumes/${name}`);
+  const mountPoint = (name: string): string => shellWord(`${root}/volumes/${name}`);
   const identity = isRoot ? "" : `--map-user=${process.getuid?.()} --map-group=${process.getgid?.()}`;
   return [
     `mount -n -t tmpfs -o mode=755,size=1m confined ${root}`,
     `mkdir -p ${[...directories.map((path) => root + path), ...volumes.map(({ name, isFile }) => mountPoint(isFile ? "" : name))].join(" ")}`,
     ...volumes.filter(({ isFile }) => isFile).map(({ name }) => `: > ${mountPoint(name)}`),
     ...(links.length === 0 ? [] : [`cp -P ${links.join(" ")} ${root}`]),
-    `printf %s ${quote(fstab)} > ${root}/.fstab`,
+    `printf %s ${shellWord(fstab)} > ${root}/.fstab`,
     `mount -n --all --fstab ${root}/.fstab`,
     ...volumes.map(
       ({ name, path, isWritable }) =>
-        `mount -n -o bind,nosymfollow,nodev,nosuid,noexec,${isWritable ? "rw" : "ro"} ${quote(path)} ${mountPoint(name)}`,
+        `mount -n -o bind,nosymfollow,nodev,nosuid,noexec,${isWritable ? "rw" : "ro"} ${shellWord(path)} ${mountPoint(name)}`,
     ),
     // Older versions of Linux and of mount silently ignore the option.
     `protected() { [ "$(grep -c ' ${root}/volumes/[^ ]* [^ ]*nosymfollow' /proc/self/mountinfo)" = ${volumes.length} ]; }`,
@@ -183,8 +183,8 @@ function setupScript({ program, script, volumes, seesHost }: ConfinedCommand, is
     ...volumes.map(({ name, isWritable }) => remountCommand(mountPoint(name), isWritable)),
     "fi",
     "protected || { echo the mount option nosymfollow is not supported >&2; exit 1; }",
-    `printf ${quote(confinedMark)} >&2`,
-    `exec unshare ${identity} --root=${root} --wd=/ ${quote(file)} "$@"`,
+    `printf ${shellWord(confinedMark)} >&2`,
+    `exec unshare ${identity} --root=${root} --wd=/ ${shellWord(file)} "$@"`,
   ].join("\n");
 }
 
@@ -196,8 +196,4 @@ function remountCommand(quotedPath: string, isWritable = false): string {
   const perl = call === undefined ? "false" : `perl -e 'exit !!syscall(${call}, 0, $ARGV[0], 0, ${flags}, 0)' ${quotedPath}`;
   const python = `import ctypes as c, os, sys; c.CDLL(None).mount(None, os.fsencode(sys.argv[1]), None, c.c_ulong(${flags}), None)`;
   return `${perl} || python3 -ISc '${python}' ${quotedPath} || :`;
-}
-
-function quote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,4 +1,5 @@
 /** The daemon flags that follow `--` in `init` and `join`. */
+import { shellWord } from "@mesolite/base";
 import { assignFlags, type FlagRules } from "@mesolite/cluster/assign-flags";
 import { services } from "@mesolite/cluster/services";
 import { type MachineConfig, parseBackupFlags } from "@mesolite/member-server";
@@ -63,7 +64,7 @@ export function machineFlags(command: string, words: readonly string[]): Machine
 export function droppedFlagsText(flags: readonly string[]): string {
   const words = flags
     .map((word) => word.replace(/^([^=]*(?:password|passphrase|secret|(?:secret|access|ssh)_key)=).*/is, "$1HIDDEN"))
-    .map((word) => (/^[\w.,:=/@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+    .map(shellWord);
   const heading = 'Warning: the flags after "--" replace all stored flags, so these are dropped:';
   return `${heading}\n  ${words.join(" ")}\nTo keep them, add them to the command.`;
 }

@@ -1,5 +1,5 @@
 import { delimiter, dirname, relative } from "node:path";
-import { errorMessage } from "@mesolite/base/error-message";
+import { errorMessage, shellWord } from "@mesolite/base";
 import { services } from "@mesolite/cluster/services";
 import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/cluster/up";
 import { localContext } from "../contexts/context.ts";
@@ -62,7 +62,7 @@ export function shutdownMessage(running: number | undefined, dir: string): strin
 
 function commandLine(command: string, args: readonly string[]): string {
   const isScript = process.env["npm_lifecycle_event"] === "up";
-  const quoted = args.map((word) => (/^[\w./:=,@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+  const quoted = args.map(shellWord);
   const start = isScript ? ["npm", "run", command, ...(args.length === 0 ? [] : ["--"])] : [typed("mesolite"), command];
   return [...start, ...quoted].join(" ");
 }

@@ -1,11 +1,10 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { oneLine } from "@mesolite/base";
+import { oneLine, shellWord } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { DeviceAccess } from "../launch-plan.ts";
 import { type ContainerIdentity, isSupervisor } from "./container-processes.ts";
 import { deviceNumberOf, type GuardedDevices, writeRules } from "./device-access.ts";
-import { shellQuote } from "./shell-quote.ts";
 import { systemPath } from "./system-program.ts";
 
 /**
@@ -24,7 +23,7 @@ export async function changeDeviceAccess(
     return writeRules(cgroups, container.containerId, present, access);
   }
   if (!isSupervisor(container)) return; // The container has exited, and its pid may belong to another process by now.
-  const script = present.map((path) => `mount -n -o remount,bind,${access[path] ? "dev" : "nodev"} ${shellQuote(path)}`);
+  const script = present.map((path) => `mount -n -o remount,bind,${access[path] ? "dev" : "nodev"} ${shellWord(path)}`);
   const args = ["--target", `${container.pid}`, "--mount", "--root", "/bin/sh", "-ec", script.join("\n")];
   try {
     await promisify(execFile)("nsenter", args, { env: { PATH: systemPath() }, timeout: 30_000 });

@@ -20,7 +20,7 @@ describe("commandText", () => {
     const text = commandText({ command: shell, environment, ...paths, user });
     const asAgent = text.slice(0, text.indexOf("setpriv"));
     expect(asAgent).not.toMatch(/LD_PRELOAD|x\.y|stdout|stderr/);
-    expect(asAgent).toContain("mesolite_env_1='/s/x.so'");
+    expect(asAgent).toContain("mesolite_env_1=/s/x.so");
     const asUser = text.slice(text.indexOf("setpriv"));
     expect(asUser).not.toContain("x.so"); // Any user can read process arguments.
     expect(asUser).toContain("./stdout");
@@ -28,10 +28,10 @@ describe("commandText", () => {
 
   test.each([undefined, user])("keeps secrets out of the stored script and out of arguments", (as) => {
     const text = { command: shell, environment: { A: "hunter2" }, secretVariables: ["A"], ...paths, user: as };
-    expect(environmentText(text)).toContain("='hunter2'");
+    expect(environmentText(text)).toContain("=hunter2");
     const script = commandText({ ...text, environmentFile: "/run/e" });
     expect(script).not.toContain("hunter2");
-    expect(script).toContain(`exec 9< '/run/e' && ${systemProgram("rm")} -f '/run/e' && . /dev/fd/9`);
+    expect(script).toContain(`exec 9< /run/e && ${systemProgram("rm")} -f /run/e && . /dev/fd/9`);
     expect(unrunnable(text)).toBeUndefined();
     expect(unrunnable({ ...text, secretVariables: ["x.y"] })).toMatch(/x\.y cannot hold a secret/);
   });
@@ -43,13 +43,13 @@ describe("commandText", () => {
       ...paths,
       user: undefined,
     });
-    expect(text).toMatch(/^export PATH='[^']+' A='1'$/m);
-    expect(text).toContain("exec /usr/bin/env 'IFS=,' 'x.y=2' 'BASH_ENV=/x' /bin/sh");
+    expect(text).toMatch(/^export PATH=\S+ A=1$/m);
+    expect(text).toContain("exec /usr/bin/env IFS=, x.y=2 BASH_ENV=/x /bin/sh");
   });
 
   test("runs the `last` line after changing directory", () => {
     const lines = commandText({ command: shell, environment: {}, ...paths, user: undefined }, "echo last").split("\n");
-    expect(lines.slice(1, 3)).toEqual(["cd '/s' || exit 126", "echo last"]);
+    expect(lines.slice(1, 3)).toEqual(["cd /s || exit 126", "echo last"]);
   });
 });
 

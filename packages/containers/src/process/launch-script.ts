@@ -13,6 +13,7 @@ import {
   type LinuxSettings,
   type LogStream,
   type RunnableCommand,
+  shellWord,
   type WithSecrets,
 } from "@mesolite/base";
 import type { SystemUser } from "../sandbox/system-user.ts";
@@ -20,7 +21,6 @@ import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
 import { linuxArgs } from "./linux-args.ts";
 import { inNamespaces, leaveNamespaces } from "./namespaces.ts";
-import { shellQuote, shellWord } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
 
 /** The paths of the FIFOs of a process container. */
@@ -67,17 +67,17 @@ export interface LaunchScript extends CommandText {
 }
 
 export function launchScript(script: LaunchScript): string {
-  const record = shellQuote(script.recordFile);
-  const pipe = shellQuote(script.eventPipe);
+  const record = shellWord(script.recordFile);
+  const pipe = shellWord(script.eventPipe);
   const id = `${script.containerId} ${script.launch}`;
-  const typed = script.inputFile === undefined ? undefined : shellQuote(script.inputFile);
-  const joins = script.joins.map((file) => `echo 0 > ${shellQuote(file)}`);
+  const typed = script.inputFile === undefined ? undefined : shellWord(script.inputFile);
+  const joins = script.joins.map((file) => `echo 0 > ${shellWord(file)}`);
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
   const hasView = script.plan?.view !== undefined;
   const pipes = script.logPipes && pipeLines(script.logPipes, hasView ? "self" : "/proc/self");
   const cgroups = [
     ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
-    ...script.outlivingCgroups.map((file) => `echo $$ 2> /dev/null > ${shellQuote(file)}`),
+    ...script.outlivingCgroups.map((file) => `echo $$ 2> /dev/null > ${shellWord(file)}`),
   ];
   const claim = [
     // With noclobber (`set -C`), the redirection fails if the record file exists. Both this shell and a recovering agent may try
@@ -123,7 +123,7 @@ export function launchScript(script: LaunchScript): string {
  * @param self the supervisor's directory in /proc. See `viewCommands`
  */
 function pipeLines(pipes: LogPipes, self: string): Readonly<Record<"open" | "redirect" | "awaitReader", readonly string[]>> {
-  const [stdout, stderr] = [pipes.stdout, pipes.stderr].map(shellQuote);
+  const [stdout, stderr] = [pipes.stdout, pipes.stderr].map(shellWord);
   return {
     open: [`exec 6<> ${stdout} 7<> ${stderr} 8> ${stderr}`],
     redirect: [`exec > ${stdout} 2>&8 6>&- 7>&- 8>&-`],
@@ -145,7 +145,7 @@ export function commandText(text: CommandText, last?: string): string {
 function textAsAgent(text: CommandText, last: string | undefined): string {
   return [
     `exec${inputOf(text)}${outputTo(text.stdout, text.stderr)}`,
-    `cd ${shellQuote(text.cwd)} || exit 126`,
+    `cd ${shellWord(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
     unsetShellVariables,
     ...exportLines(text),
@@ -175,10 +175,10 @@ function textAsUser(text: CommandText, user: SystemUser, last: string | undefine
     "done",
     'exec "$@"',
   ].join("\n");
-  const shell = ["/bin/sh", "-c", shellQuote(inner), "/bin/sh", ...names];
+  const shell = ["/bin/sh", "-c", shellWord(inner), "/bin/sh", ...names];
   return [
     `exec${inputOf(text)}${text.stdout === undefined ? "" : " > /dev/null 2>&1"}`,
-    `cd ${shellQuote(text.cwd)} || exit 126`,
+    `cd ${shellWord(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
     ...exportLines(text),
     ["exec", ...linuxArgs(text.linux ?? {}, user), ...shell, ...argsWithEnv(text)].join(" "),
@@ -199,11 +199,7 @@ function isExported(name: string, { secretVariables }: WithSecrets): boolean {
 /** Returns the quoted command, prefixed with `env` for the variables that a shell cannot export. */
 function argsWithEnv(text: CommandText): readonly string[] {
   const names = Object.keys(text.environment).filter((name) => !isExported(name, text));
-  return [...envArgs(names, text.environment).map(quoteAfterFirst), ...commandArgs(text.command)];
-}
-
-function quoteAfterFirst(word: string, index: number): string {
-  return index === 0 ? shellWord(word) : shellQuote(word);
+  return [...envArgs(names, text.environment).map(shellWord), ...commandArgs(text.command)];
 }
 
 function envArgs(names: readonly string[], environment: Environment): readonly string[] {
@@ -223,7 +219,7 @@ export function restoreEnvArgs(text: Pick<CommandText, "environment" | "secretVa
 export function environmentText(text: CommandText): string {
   const environment = withPath(text.environment);
   const assignments = exportedNames(text).map(
-    (name, index) => `${text.user ? `${carrierPrefix}${index}` : name}=${shellQuote(environment[name] ?? "")}`,
+    (name, index) => `${text.user ? `${carrierPrefix}${index}` : name}=${shellWord(environment[name] ?? "")}`,
   );
   return `export ${assignments.join(" ")}`;
 }
@@ -234,7 +230,7 @@ export function environmentText(text: CommandText): string {
  */
 function exportLines(text: CommandText): readonly string[] {
   if (text.environmentFile === undefined) return [environmentText(text)];
-  const file = shellQuote(text.environmentFile);
+  const file = shellWord(text.environmentFile);
   return [`exec 9< ${file} && ${shellWord(systemProgram("rm"))} -f ${file} && . /dev/fd/9 && exec 9<&- || exit 126`];
 }
 
@@ -254,7 +250,7 @@ function inputOf({ keepsInput = false }: CommandText): string {
 
 function outputTo(stdout: string | undefined, stderr = stdout, cwd = ""): string {
   if (stdout === undefined || stderr === undefined) return "";
-  const [out, err] = [stdout, stderr].map((path) => shellQuote(cwd === "" ? path : relativeTo(cwd, path)));
+  const [out, err] = [stdout, stderr].map((path) => shellWord(cwd === "" ? path : relativeTo(cwd, path)));
   return ` >> ${out} 2>> ${err}`;
 }
 
@@ -265,8 +261,8 @@ function relativeTo(directory: string, path: string): string {
 
 /** Returns the command as quoted shell words. `sh` cannot set argv[0], so argv[0] is always the command's file name. */
 export function commandArgs(command: CommandText["command"]): readonly string[] {
-  if (command.kind === "shell") return ["/bin/sh", "-c", shellQuote(command.value)];
-  return [command.file, ...command.argv.slice(1)].map(shellQuote);
+  if (command.kind === "shell") return ["/bin/sh", "-c", shellWord(command.value)];
+  return [command.file, ...command.argv.slice(1)].map(shellWord);
 }
 
 /** Whether a shell can export this name without giving it a special meaning. Other names are passed to `env`. */

@@ -1,5 +1,4 @@
-import type { LinuxSettings } from "@mesolite/base";
-import { shellWord } from "./shell-quote.ts";
+import { type LinuxSettings, shellWord } from "@mesolite/base";
 import { systemProgram } from "./system-program.ts";
 import type { SystemUser } from "../sandbox/system-user.ts";
 

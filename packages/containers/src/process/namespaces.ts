@@ -3,11 +3,10 @@
  * (bind-mounted onto themselves), and shared memory can be private. Both require a mount namespace. All paths and symlinks still
  * resolve as they do on the host.
  */
-import type { ContainerVolume, LinuxSettings } from "@mesolite/base";
+import { type ContainerVolume, type LinuxSettings, shellWord } from "@mesolite/base";
 import { type BindMount, type NamespaceType, namespaceTypes } from "../launch-plan.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { startInit, viewCommands } from "./private-view.ts";
-import { shellQuote } from "./shell-quote.ts";
 
 export interface CommandView {
   /** The directories to mount read-only. These paths must be modifiable only by the agent. See `readOnlyDirectories`. */
@@ -66,7 +65,7 @@ export function inNamespaces(
     mountCommand,
   );
   if (ipc) mounts.push(`mount -n -t tmpfs -o ${memoryOptions(ipc)} shm /dev/shm`);
-  if (plan?.hostname) mounts.push(`echo ${shellQuote(plan.hostname)} > /proc/sys/kernel/hostname`);
+  if (plan?.hostname) mounts.push(`echo ${shellWord(plan.hostname)} > /proc/sys/kernel/hostname`);
   const enter = [...(joined.length === 0 ? [] : ["nsenter", ...joined]), "unshare --mount", ...created].join(" ");
   if (view)
     return [
@@ -98,14 +97,14 @@ function namespaceOptions(namespaces: ProcessPlan["namespaces"]): Readonly<Recor
   for (const type of namespaceTypes) {
     const namespace = namespaces[type];
     if (namespace?.kind === "new") created.push(optionNames[type]);
-    if (namespace?.kind === "join") joined.push(`${optionNames[type]}=${shellQuote(namespace.path)}`);
+    if (namespace?.kind === "join") joined.push(`${optionNames[type]}=${shellWord(namespace.path)}`);
   }
   return { created, joined };
 }
 
 function mountCommand({ hostPath, containerPath, readOnly, noDevices }: BindMount): string {
-  const target = shellQuote(containerPath);
-  const bind = `mount -n --bind ${shellQuote(hostPath)} ${target}`;
+  const target = shellWord(containerPath);
+  const bind = `mount -n --bind ${shellWord(hostPath)} ${target}`;
   const options = [...(readOnly ? ["ro"] : []), ...(noDevices ? ["nodev"] : [])];
   return options.length === 0 ? bind : `${bind} && mount -n -o remount,bind,${options.join(",")} ${target}`;
 }

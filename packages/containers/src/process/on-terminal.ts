@@ -3,10 +3,9 @@
  * installation, so this uses the `script` program from util-linux. Launches already depend on that package for setsid and
  * setpriv.
  */
-import type { Environment, RunnableCommand, TerminalSize, WithSecrets } from "@mesolite/base";
+import { type Environment, type RunnableCommand, shellWord, type TerminalSize, type WithSecrets } from "@mesolite/base";
 import { commandArgs, restoreEnvArgs } from "./launch-script.ts";
 import { runsWith } from "./process-table.ts";
-import { shellQuote } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
 
 function scriptArgs(): readonly [string, ...string[]] {
@@ -29,9 +28,9 @@ export function onTerminal(text: Text, { rows, columns }: TerminalSize): Text {
   const { SHELL } = environment;
   const inner = [
     // SHELL is overridden for `script`, which uses it to choose the shell that runs the command. Restore the task's own value.
-    SHELL === undefined ? "unset SHELL" : `SHELL=${shellQuote(SHELL)}`,
+    SHELL === undefined ? "unset SHELL" : `SHELL=${shellWord(SHELL)}`,
     ...(rows > 0 && columns > 0 ? [`stty rows ${rows} columns ${columns} 2> /dev/null`] : []),
-    ["exec", ...restoreEnvArgs(text).map(shellQuote), ...commandArgs(command)].join(" "),
+    ["exec", ...restoreEnvArgs(text).map(shellWord), ...commandArgs(command)].join(" "),
   ].join("\n");
   return {
     command: { kind: "exec", file: scriptArgs()[0], argv: [...scriptArgs(), inner, "/dev/null"] },

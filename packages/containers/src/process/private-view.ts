@@ -5,10 +5,9 @@
  */
 import { mkdirSync } from "node:fs";
 import { dirname, relative } from "node:path";
-import type { ContainerSpec } from "@mesolite/base";
+import { type ContainerSpec, shellWord } from "@mesolite/base";
 import { persistentDirectory } from "../sandbox/persistent-volumes.ts";
 import { parentSandbox } from "../sandbox/shared-volumes.ts";
-import { shellQuote } from "./shell-quote.ts";
 
 export interface PrivateView {
   readonly hidden: readonly string[];
@@ -59,7 +58,7 @@ function privateTmp(
 /** The task can replace any entry of its sandbox with a link, so root changes and mounts only a directory that it has entered. */
 function tmpCommands({ sandboxDir, kept }: NonNullable<PrivateView["tmp"]>): readonly string[] {
   return [
-    `cd -P ${shellQuote(sandboxDir)}`,
+    `cd -P ${shellWord(sandboxDir)}`,
     `mkdir -p ${tmpName}`,
     `cd -P ${tmpName}`,
     `[ "$PWD" = "$OLDPWD/${tmpName}" ]`,
@@ -67,7 +66,7 @@ function tmpCommands({ sandboxDir, kept }: NonNullable<PrivateView["tmp"]>): rea
     "exec 5< /tmp",
     "mount -n --no-canonicalize --bind -o nosuid,nodev . /tmp",
     ...kept
-      .map(shellQuote)
+      .map(shellWord)
       .flatMap((name) => [
         `{ [ -d /proc/self/fd/5/${name} ] && mkdir ${name} || (set -C; : > ${name}); }`,
         `mount -n --no-canonicalize --rbind /proc/self/fd/5/${name} /tmp/${name}`,
@@ -87,14 +86,14 @@ export const startInit = `init=$(unshare --pid /bin/sh -c 'cd /; while sleep 200
 export function viewCommands({ hidden, kept, tmp }: PrivateView): readonly string[] {
   const covers = hidden.flatMap((directory) => [
     // The working directory keeps referring to the covered files.
-    `cd ${shellQuote(directory)}`,
-    `mount -n -t tmpfs -o mode=755,size=1m hidden ${shellQuote(directory)}`,
+    `cd ${shellWord(directory)}`,
+    `mount -n -t tmpfs -o mode=755,size=1m hidden ${shellWord(directory)}`,
     ...kept
       .filter((path) => `${path}/`.startsWith(`${directory}/`))
       .flatMap((path) => [
-        `(umask 022 && exec mkdir -p ${shellQuote(path)})`,
+        `(umask 022 && exec mkdir -p ${shellWord(path)})`,
         // Root in a Docker container may have left a device node in a volume.
-        `mount -n --no-canonicalize --bind -o nosuid,nodev ${shellQuote(`./${relative(directory, path)}`)} ${shellQuote(path)}`,
+        `mount -n --no-canonicalize --bind -o nosuid,nodev ${shellWord(`./${relative(directory, path)}`)} ${shellWord(path)}`,
       ]),
   ]);
   return [

@@ -12,8 +12,7 @@ import { execFile } from "node:child_process";
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { readlink } from "node:fs/promises";
 import { promisify } from "node:util";
-import { oneLine } from "@mesolite/base";
-import { shellQuote } from "./shell-quote.ts";
+import { oneLine, shellWord } from "@mesolite/base";
 import { systemPath } from "./system-program.ts";
 
 export interface ResolverMountsOptions {
@@ -69,7 +68,7 @@ export class ResolverMounts {
     if (state === this.#helperState) return;
     this.#helperState = state;
     const home = `nsenter --target ${process.pid} --mount --root --wd=/`;
-    const script = shellQuote(`${mountScript(mounts)}; exec "$@"`);
+    const script = shellWord(`${mountScript(mounts)}; exec "$@"`);
     this.#options.moveHelper(mounts.length === 0 ? home : `${home} unshare --mount --propagation slave /bin/sh -c ${script} sh`);
   }
 
@@ -139,7 +138,7 @@ export class ResolverMounts {
 
 /** The mounts are read-only, so that a task that writes /etc/resolv.conf does not change it for all others. */
 function mountScript(mounts: readonly FileMount[]): string {
-  return mounts.map(({ source, target }) => `mount -n --bind -o ro ${shellQuote(source)} ${shellQuote(target)}`).join("; ");
+  return mounts.map(({ source, target }) => `mount -n --bind -o ro ${shellWord(source)} ${shellWord(target)}`).join("; ");
 }
 
 /** Includes the target's change time, because a replaced file can get the inode number of an earlier one. */

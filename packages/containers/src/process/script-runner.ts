@@ -10,6 +10,7 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
+import { shellWord } from "@mesolite/base";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { type CommandText, commandText, environmentText } from "./launch-script.ts";
 import { type EventPipe, openEventPipe } from "./event-pipe.ts";
@@ -17,7 +18,6 @@ import { LaunchHelper } from "./launch-helper.ts";
 import { findRunningWith, processTree, readProcessTable } from "./process-table.ts";
 import { inNamespaces } from "./namespaces.ts";
 import { ResolverMounts } from "./resolver-mounts.ts";
-import { shellQuote } from "./shell-quote.ts";
 
 export interface Tool extends CommandText {
   readonly joins?: readonly string[];
@@ -296,7 +296,7 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
     "(",
     commandText({ ...tool, keepsInput: tool.streams !== undefined }),
     ")",
-    `echo "toolEnded ${id} $?" 1<> ${shellQuote(pipe)}`,
+    `echo "toolEnded ${id} $?" 1<> ${shellWord(pipe)}`,
   ];
   // The exit is reported from the left side of the pipeline. The right side (`tail`) may finish much later, because it waits
   // until every leftover process has closed the output.
@@ -304,23 +304,23 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
     "{",
     outlive, // Each side of the pipeline is a separate shell, and needs its own trap.
     ...run,
-    `} 2>&1 | (trap "" HUP INT QUIT TERM; exec tail -c ${keptOutputBytes} > ${shellQuote(`${file}.output`)})`,
-    `echo "toolOutput ${id}" 1<> ${shellQuote(pipe)}`,
+    `} 2>&1 | (trap "" HUP INT QUIT TERM; exec tail -c ${keptOutputBytes} > ${shellWord(`${file}.output`)})`,
+    `echo "toolOutput ${id}" 1<> ${shellWord(pipe)}`,
   ];
   const { streams } = tool;
-  const names = streams && [streams.stdin, streams.stdout, streams.stderr].map(shellQuote);
-  const joins = (tool.joins ?? []).map((path) => `echo 0 > ${shellQuote(path)}`);
-  const claim = ["set -C", `: > ${shellQuote(`${file}.claim`)} || exit 0`, "set +C"];
+  const names = streams && [streams.stdin, streams.stdout, streams.stderr].map(shellWord);
+  const joins = (tool.joins ?? []).map((path) => `echo 0 > ${shellWord(path)}`);
+  const claim = ["set -C", `: > ${shellWord(`${file}.claim`)} || exit 0`, "set +C"];
   return [
     ...inNamespaces(
       { readOnly: tool.readOnly ?? [], ipc: tool.linux?.ipc, plan: tool.plan },
       claim,
-      `echo "toolEnded ${id} 126" 1<> ${shellQuote(pipe)}; exit 1`,
+      `echo "toolEnded ${id} 126" 1<> ${shellWord(pipe)}; exit 1`,
       tool.namespacePid,
     ),
     outlive,
     ...(names ? [`exec < ${names[0]} > ${names[1]} 2> ${names[2]}`] : []),
-    `echo "tool ${id} $$" 1<> ${shellQuote(pipe)}`,
+    `echo "tool ${id} $$" 1<> ${shellWord(pipe)}`,
     ...joins,
     ...(tool.stdout === undefined && !streams ? runAndKeep : run),
     "",

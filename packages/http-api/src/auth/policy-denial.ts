@@ -1,5 +1,5 @@
 /** The error messages of policies. For a team, they end with the command that grants the missing permission. */
-import { oneLine } from "@mesolite/base";
+import { oneLine, shellWord } from "@mesolite/base";
 import type { FoundPolicy } from "./app-policy.ts";
 import type { AppPolicy } from "./decide.ts";
 import { allowedValues, choosesContainerUser, type HostAccess, isListed } from "./host-access.ts";
@@ -91,9 +91,4 @@ function optionsOf(policy: AppPolicy, rule: Rule, value: string): readonly strin
   const current = rule === "networks" ? allowedValues(policy, rule).filter(isReplaced) : (policy[rule] ?? []);
   const added = rule === "local_fetches" ? value.replace(/^file:\/\/(localhost)?/i, "") : value;
   return [...current, oneLine(added, 200)].map((entry) => `${option} ${shellWord(entry)}`);
-}
-
-/** An administrator pastes the command, and a deployer chose the value. */
-function shellWord(text: string): string {
-  return /^[\w%/.:=,@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,9 +4,9 @@
  * so that measuring still works when the disk is full.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { shellWord } from "@mesolite/base";
 import { withoutPriority } from "../../cgroup/daemon-cgroups.ts";
 import { systemPath } from "../../process/system-program.ts";
-import { shellQuote } from "../../process/shell-quote.ts";
 
 /**
  * Each input line is a list of shell-quoted directories to measure. An empty line ends the response. Symlinks are not followed
@@ -44,7 +44,7 @@ export class DuShell {
     const child = (this.#child ??= this.#start());
     return new Promise((resolve, reject) => {
       this.#waiting = { sizes: new Map(), resolve, reject };
-      child.stdin?.write(`${directories.map(shellQuote).join(" ")}\n`);
+      child.stdin?.write(`${directories.map(shellWord).join(" ")}\n`);
     });
   }
 

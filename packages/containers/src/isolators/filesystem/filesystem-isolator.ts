@@ -4,9 +4,8 @@
  * in the sandbox (including another volume) could redirect the write to any path on the host.
  */
 import { isAbsolute, join } from "node:path";
-import { err, ok, type ContainerVolume, type Result } from "@mesolite/base";
+import { type ContainerVolume, err, ok, type Result, shellWord } from "@mesolite/base";
 import type { ScriptRunner } from "../../process/script-runner.ts";
-import { shellQuote } from "../../process/shell-quote.ts";
 import { systemPath } from "../../process/system-program.ts";
 import { insideSandbox } from "../../sandbox/create-sandbox.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
@@ -53,10 +52,10 @@ function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | 
   const path = insideSandbox(sandbox, containerPath);
   if (path === undefined)
     return err(`volume ${containerPath} is outside the sandbox; use a relative container path, or an image`);
-  const link = shellQuote(`.${path.slice(sandbox.length)}`.replace(/\/$/, ""));
+  const link = shellWord(`.${path.slice(sandbox.length)}`.replace(/\/$/, ""));
   // Fail if something already exists at the link's path. Otherwise, the task would write there instead of to the persistent
   // volume, and its data would be deleted with the sandbox.
   if (volume.isPersistent)
-    return ok(`[ ! -e ${link} ] && [ ! -L ${link} ] && mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}`);
-  return ok(`[ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}; }`);
+    return ok(`[ ! -e ${link} ] && [ ! -L ${link} ] && mkdir -p "$(dirname ${link})" && ln -s ${shellWord(target)} ${link}`);
+  return ok(`[ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellWord(target)} ${link}; }`);
 }

@@ -1,10 +1,11 @@
 import { realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { daemonUids } from "@mesolite/base/daemons";
+import { shellWord } from "@mesolite/base";
 import type { Layout } from "../../machine/layout.ts";
 import type { ProcessSpec } from "../process-spec.ts";
 import { type Confinement, ensureDirectory } from "./confinement.ts";
-import { reachableProgram, shellWord } from "./launcher.ts";
+import { reachableProgram } from "./launcher.ts";
 
 const uid = daemonUids.zookeeper;
 

@@ -1,6 +1,7 @@
 /** Builds the shell script that starts as root and replaces itself with a daemon that has its own user ID. */
 import { realpathSync, statSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import { shellWord } from "@mesolite/base";
 import type { ProcessSpec } from "../process-spec.ts";
 
 export interface Launch {
@@ -31,10 +32,6 @@ export function launcher({ uid, bindsLowPorts, paths, handOver }: Launch, { comm
 export function reachableProgram(path: string): string {
   const target = realpathSync(path);
   return (closedAncestor(path) ?? closedAncestor(target)) === undefined ? path : target;
-}
-
-export function shellWord(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /**

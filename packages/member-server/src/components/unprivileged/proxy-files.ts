@@ -3,6 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { readdir, realpath, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { daemonUids } from "@mesolite/base/daemons";
+import { shellWord } from "@mesolite/base";
 import { KernelChanges } from "@mesolite/host-network";
 import { type HostFacts, hostFactsVariable, readFirewallRules, SshPorts, settledSignature } from "@mesolite/service";
 import type { Layout } from "../../machine/layout.ts";
@@ -11,7 +12,7 @@ import { operatorFlag } from "../operator-flags.ts";
 import type { ProcessSpec } from "../process-spec.ts";
 import { serialQueue } from "../runner.ts";
 import { type Confinement, ensureDirectory } from "./confinement.ts";
-import { reachableProgram, shellWord } from "./launcher.ts";
+import { reachableProgram } from "./launcher.ts";
 
 const uid = daemonUids.proxy;
 const factsIntervalMs = 3_000;
