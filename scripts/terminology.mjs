@@ -34,7 +34,7 @@ const exempt =
 const repository = process.argv[2] ?? root;
 const problems = listFiles().flatMap((file) =>
   [file, ...readFileSync(join(repository, file), "utf8").split("\n")].flatMap((text, line) =>
-    problemsIn(text).map((problem) => `${file}${line === 0 ? "" : `:${line}`}: ${problem}`),
+    [...problemsIn(text), ...releasesIn(file, text)].map((problem) => `${file}${line === 0 ? "" : `:${line}`}: ${problem}`),
   ),
 );
 for (const problem of problems) console.error(problem);
@@ -48,6 +48,13 @@ function listFiles() {
   })
     .split("\0")
     .filter((file) => file !== "" && !exempt.test(file) && existsSync(join(repository, file)));
+}
+
+/** Only the migrations and the version check may name a release, so that no other code depends on one. */
+function releasesIn(file, text) {
+  const isSource = /^packages\/(?!compose\/)[^/]+\/src\/(?!.*(\.test|\/?migrations|\/?versions)\.tsx?$)/.test(file);
+  const found = isSource && /(?<![\d.])0\.[1-5]\.0(?!\.?\d)/.exec(text);
+  return found ? [`"${found[0]}": only a migration or the version check may name a release`] : [];
 }
 
 function problemsIn(text) {

@@ -54,6 +54,7 @@ export {
   stagedBackupId,
   stagedBackupsNode,
 } from "./backup/pending-backup.ts";
+export { migrations } from "./backup/migrations.ts";
 export { storeKeys } from "./store-keys.ts";
 export { sandboxOfTask } from "./model/task-id.ts";
 export { ServiceTable } from "./services/service-table.ts";

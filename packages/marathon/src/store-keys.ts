@@ -48,11 +48,6 @@ export const storeKeys = {
   dueMigration: (appId: string): string => `due-migrations${appId}`,
   volumeRecovery: "volume-recovery",
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
-  /**
-   * The key prefix of legacy records. Under this prefix, release 3a85261 stored reservations that it intended to destroy,
-   * including some that no client had deleted.
-   */
-  legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,
   evacuation: (agentId: string): string => `evacuations/${agentId}`,
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,

@@ -59,7 +59,7 @@ function crash(c: FakeCluster): void {
 /** Turns the store into that of 0.4.0, and reports a generated name for each task. */
 function upgrade(c: FakeCluster, state: "TASK_RUNNING" | "TASK_FAILED" = "TASK_RUNNING"): string[] {
   for (const key of c.store.keys()) {
-    if (key.startsWith("replicas/")) c.store.delete(key);
+    if (key === "format" || key.startsWith("replicas/")) c.store.delete(key);
     if (key.startsWith("instances/")) c.store.set(key, encodeUtf8(JSON.stringify({ ...c.storedJson(key), replica: undefined })));
   }
   c.restart();

@@ -1,13 +1,18 @@
 /** The migrations of Marathon's store and its backups. See `Migrations` for the rules. A new field with a default needs none. */
 import { isSameJson, labelOf, migrateStore, Migrations, type Put, type StoreMigration } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import { isBoundToHost } from "../instances/choose-replica.ts";
+import { replicaRecordOf, withReplica } from "../instances/replica-records.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
+import { counts, type Instance } from "../model/instance.ts";
 import type { JobRun } from "../model/job-run.ts";
+import type { ReplicaRecord } from "../model/replica.ts";
 import type { App } from "../runspec/app/app.ts";
 import { withFieldsOfLabels } from "../runspec/app/compose-settings.ts";
 import type { StoredJob } from "../runspec/job/run-spec.ts";
 import { byParent } from "../runspec/root.ts";
 import type { StoredProject } from "../state/project-state.ts";
+import type { ReleaseRecord } from "../state/release-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { type Contents, keysWith, read, records } from "./stored-records.ts";
 
@@ -15,9 +20,11 @@ export const migrations = new Migrations<StoreMigration>("Marathon's state", [
   { format: 2, after: "0.1.0", apply: forgetReservationsToDestroy },
   { format: 3, after: "0.1.0", apply: promoteEachApp },
   { format: 4, after: "0.1.0", apply: recordFailedRanks },
-  { format: 5, after: "0.5.0", apply: unwrapJobCommands },
-  { format: 6, after: "0.5.0", apply: readServiceLabels },
-  { format: 7, after: "0.5.0", apply: recordProjects },
+  { format: 5, after: "0.1.0", apply: cancelAbandonedReleases },
+  { format: 6, after: "0.4.0", apply: numberReplicas },
+  { format: 7, after: "0.5.0", apply: unwrapJobCommands },
+  { format: 8, after: "0.5.0", apply: readServiceLabels },
+  { format: 9, after: "0.5.0", apply: recordProjects },
 ]);
 
 /** A restore compares the records of a backup with the current ones, so both need the same format. */
@@ -27,7 +34,7 @@ export function migratedContents(store: Contents): Contents {
 
 /** These included reservations that no client had deleted. Marathon discovers and retains the volumes that still exist. */
 function forgetReservationsToDestroy(store: Contents): readonly Put[] {
-  return keysWith(store, storeKeys.legacyReleases).map((key) => ({ key, value: undefined }));
+  return keysWith(store, "releases/").map((key) => ({ key, value: undefined }));
 }
 
 /** A promotion applied to the canaries of all apps of a deployment. */
@@ -42,6 +49,40 @@ function recordFailedRanks(store: Contents): readonly Put[] {
   return rewrite(store, storeKeys.jobRun("/"), (run: JobRun) =>
     run.failedRanks === undefined && run.taskCount > 0 ? { ...run, failedRanks: [0] } : undefined,
   );
+}
+
+/** A leader that did not know releases has ended their deployments without recording it. */
+function cancelAbandonedReleases(store: Contents): readonly Put[] {
+  return rewrite(store, "group-releases/", (release: ReleaseRecord) =>
+    release.outcome === "deploying" && !release.awaits.some((id) => store.has(storeKeys.deployment(id)))
+      ? { ...release, outcome: "cancelled", awaits: [] }
+      : undefined,
+  );
+}
+
+/** The instances of a Compose service had no numbers. Those that run get the first ones, and stay with their host data. */
+function numberReplicas(store: Contents): readonly Put[] {
+  const services = records<App>(store, storeKeys.app("/")).filter(
+    ({ container, labels }) => container?.type === "DOCKER" && labels?.[labelOf("composeService")] !== undefined,
+  );
+  if (services.length === 0) return [];
+  const instancesOf = Map.groupBy(records<Instance>(store, storeKeys.instance("")), ({ appId }) => appId);
+  return services.map(withFieldsOfLabels).flatMap((app) => {
+    const all = instancesOf.get(app.id) ?? [];
+    const used = new Set(all.map(({ replica }) => replica));
+    const puts: Put[] = [];
+    let [replicas, number] = [read<ReplicaRecord>(store, storeKeys.replicas(app.id))?.replicas ?? [], 1];
+    for (const instance of all
+      .filter(({ task, replica }) => task && replica === undefined)
+      .sort((a, b) => Number(counts(b)) - Number(counts(a)) || a.createdAtMs - b.createdAtMs || (a.id < b.id ? -1 : 1))) {
+      while (used.has(number)) number++;
+      used.add(number);
+      puts.push(putOf(storeKeys.instance(instance.id), { ...instance, replica: number }));
+      replicas = withReplica(app.id, replicas, { number, host: isBoundToHost(app) ? instance.agent?.host : undefined });
+    }
+    const record = puts.length > 0 ? replicaRecordOf(app, replicas) : undefined;
+    return record ? [...puts, putOf(storeKeys.replicas(app.id), record)] : puts;
+  });
 }
 
 type WrappedJob = StoredJob & { readonly command?: Pick<StoredJob["run"], "cmd" | "args"> };

@@ -15,7 +15,6 @@ import { usersOfVolume } from "../state/volume-users.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { chooseReplica, isBoundToHost } from "./choose-replica.ts";
-import { putInstance } from "./update-instance.ts";
 
 /** A record is rewritten whole. Further replicas have the default names. */
 const maxRemembered = 256;
@@ -30,14 +29,13 @@ export function hostNameOf({ replicas }: MarathonState, appId: string, number: n
 /** Returns the replica number of an instance that is about to be launched, and records it. */
 export function claimReplica(turn: Turn, app: App, instance: Instance, host: string): number {
   const { state } = turn;
-  numberOlderInstances(turn, app);
   const known = replicasOf(state, app);
   const number = chooseReplica(state, app, state.instances.get(instance.id) ?? instance, host, known);
   putReplicas(turn, app, withReplica(app.id, known, { number, host: isBoundToHost(app) ? host : undefined }));
   return number;
 }
 
-/** Makes the host name that an engine has generated permanent. Marathon 0.4.0 and earlier launched tasks without one. */
+/** Makes the host name permanent that an engine has generated for a task that was launched without one. */
 export function keepGeneratedName(turn: Turn, instanceId: string, { container_status, task_id }: TaskStatus): void {
   const { state } = turn;
   const labels = container_status?.network_infos?.[0]?.labels?.labels;
@@ -46,8 +44,7 @@ export function keepGeneratedName(turn: Turn, instanceId: string, { container_st
   const instance = state.instances.get(instanceId);
   const app = instance?.task?.id === task_id.value ? state.root.apps.get(instance.appId) : undefined;
   if (!instance || !app || !hasReplicas(app)) return;
-  if (instance.replica === undefined) numberOlderInstances(turn, app);
-  const number = state.instances.get(instanceId)?.replica;
+  const number = instance.replica;
   // An instance that returns after it was replaced must not rename its successor.
   if (number === undefined || state.instances.countWhere(app.id, (one) => one.replica === number) > 1) return;
   putReplicas(turn, app, withReplica(app.id, state.replicas.get(app.id)?.replicas ?? [], { number, hostName }));
@@ -60,7 +57,6 @@ export function settleReplicas(turn: Turn, appId: string): void {
   const [app, record] = [root.apps.get(appId), replicas.get(appId)];
   if (!app || !hasReplicas(app)) return record && record.removedAtMs === undefined ? keepRemoved(turn, record) : undefined;
   if (instances.countOf(appId) > maxRemembered) return;
-  numberOlderInstances(turn, app);
   const running = new Set(instances.ofApp(appId).flatMap((one) => (counts(one) ? (one.replica ?? []) : [])));
   if (running.size === 0 || running.size !== app.instances || deployments.hasApp(appId)) return;
   const all = [...running].reduce((list, number) => withReplica(appId, list, { number }), replicas.get(appId)?.replicas ?? []);
@@ -70,22 +66,6 @@ export function settleReplicas(turn: Turn, appId: string): void {
     app,
     all.toSorted((a, b) => rank(a) - rank(b) || a.number - b.number),
   );
-}
-
-/** Numbers the instances that 0.4.0 or earlier launched, starting with those that run. */
-function numberOlderInstances(turn: Turn, app: App): void {
-  const all = turn.state.instances.ofApp(app.id);
-  const older = all.filter(({ task, replica }) => task && replica === undefined);
-  if (older.length === 0) return;
-  const used = new Set(all.map(({ replica }) => replica));
-  let [known, number] = [turn.state.replicas.get(app.id)?.replicas ?? [], 1];
-  for (const instance of older.sort((a, b) => Number(counts(b)) - Number(counts(a))).slice(0, maxRemembered)) {
-    while (used.has(number)) number++;
-    used.add(number);
-    putInstance(turn, { ...instance, replica: number });
-    known = withReplica(app.id, known, { number, host: isBoundToHost(app) ? instance.agent?.host : undefined });
-  }
-  putReplicas(turn, app, known);
 }
 
 /** Returns the remembered replicas. A new service continues those of the removed service whose data it takes over. */
@@ -152,11 +132,16 @@ export function withReplica(
 }
 
 export function putReplicas(turn: Turn, app: App, replicas: readonly Replica[]): void {
+  putRecord(turn, app.id, replicaRecordOf(app, replicas));
+}
+
+/** Returns undefined if the service needs no record. */
+export function replicaRecordOf(app: App, replicas: readonly Replica[]): ReplicaRecord | undefined {
   const traits = traitsOf(app);
   const isDefault = ({ number, hostName, host }: Replica): boolean =>
     number <= app.instances && host === undefined && hostName === replicaNameOf(app.id, number);
   const isNeeded = traits.data.length > 0 || !replicas.every(isDefault);
-  putRecord(turn, app.id, isNeeded ? { appId: app.id, replicas, ...traits } : undefined);
+  return isNeeded ? { appId: app.id, replicas, ...traits } : undefined;
 }
 
 export function keepRemoved(turn: Turn, record: ReplicaRecord): void {

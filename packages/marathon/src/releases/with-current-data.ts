@@ -77,7 +77,7 @@ function withHandOvers(state: MarathonState, app: App, usedThen: ReadonlySet<str
   const { named } = state.volumes;
   const current = state.root.apps.get(id);
   const successors = successorsOf(state, app);
-  // A CLI of release 0.4.0 makes the copy itself, so the named volume has no recorded origin.
+  // If a client has made the copy itself, the named volume has no recorded origin.
   for (const { containerPath: key } of localVolumesOf(app)) {
     if (successors.has(key) || localVolumesOf(current ?? {}).some(({ containerPath }) => containerPath === key)) continue;
     const paths = [key, ...container.volumes.flatMap(({ hostPath, containerPath }) => (hostPath === key ? containerPath : []))];

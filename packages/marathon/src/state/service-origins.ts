@@ -13,7 +13,7 @@ export interface ServiceSource extends Pick<ProjectOrigin, "namedBy"> {
   /** The recent directories and repositories from which the service was applied. */
   readonly checkouts: readonly string[];
   readonly repositories: readonly string[];
-  /** Only variables have `fields`, and not in the records of release 0.5.0. */
+  /** Only variables have `fields`, if the client has sent them. */
   readonly inputs: readonly (Omit<ServiceInput, "fields"> & { readonly fields?: readonly string[] | undefined })[];
   /** Includes the fields of earlier releases, whose values a rollback would show. */
   readonly maskedFields: readonly string[];
@@ -31,7 +31,7 @@ export interface ServiceData {
 
 export interface ServiceOrigin {
   readonly id: string;
-  /** Absent if no client has sent one, as in release 0.4.0. */
+  /** Absent if no client has sent one. */
   readonly source?: ServiceSource | undefined;
   readonly removed?: ServiceData | undefined;
 }

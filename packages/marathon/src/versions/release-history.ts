@@ -8,12 +8,9 @@ import { healthOf, lastHealthy } from "./version-health.ts";
 
 /** Returns the releases of a group, oldest first. The outcome of the newest can still change after its deployment. */
 export function releasesOf(state: MarathonState, groupId: string): readonly KeptRelease[] {
-  return state.releases.of(groupId).map((stored, i, all) => {
-    // A Marathon before 0.4.0 does not record the end of a deployment.
-    const isAbandoned = stored.outcome === "deploying" && !stored.awaits.some((id) => state.deployments.get(id));
-    const release: KeptRelease = isAbandoned ? { ...stored, outcome: "cancelled", awaits: [] } : stored;
-    return i === all.length - 1 ? withCurrentOutcome(state, release) : release;
-  });
+  return state.releases
+    .of(groupId)
+    .map((release, i, all) => (i === all.length - 1 ? withCurrentOutcome(state, release) : release));
 }
 
 function withCurrentOutcome(state: MarathonState, release: KeptRelease): KeptRelease {

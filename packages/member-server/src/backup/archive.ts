@@ -6,10 +6,11 @@
  *   a section number (u8), the key's length (u32), the key, the value's length (u32) and the value.
  * - the SHA-256 hash of everything before it
  *
- * The header's `mac` authenticates the blocks and the other fields of the header. Releases before 0.4.0 ignore it.
+ * The header's `mac` authenticates the blocks and the other fields of the header.
  *
- * In format 2, each block is also encrypted, and the header names the cluster. It is for files that leave a master, because releases
- * before 0.5.0 cannot read it.
+ * In format 2, each block is also encrypted, and the header names the cluster. It is for files that leave a master.
+ *
+ * The sections are the cluster state, Marathon's store and the master's registry. Each has its own format and migrations.
  *
  * Blocks are small, so that neither reading nor writing blocks the event loop.
  */
@@ -19,7 +20,8 @@ import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import { type Infer, integer, object, string } from "@mesolite/api/schema";
 import { errorMessage } from "@mesolite/base/error-message";
-import { storeKeys } from "@mesolite/marathon";
+import { formatOf } from "@mesolite/base/migrations";
+import { migrations, storeKeys } from "@mesolite/marathon";
 import { type ClusterState, validate, validateClusterState } from "@mesolite/membership";
 import { forEachInSlices } from "@mesolite/runtime";
 import type { SecretBox } from "@mesolite/service";
@@ -37,7 +39,7 @@ export interface Backup {
   readonly encryptedKeys: string;
   /** Whether the keys are encrypted under the cluster's recovery passphrase instead of one that the operator chose. */
   readonly hasRecoveryPassphrase: boolean;
-  /** Set by `decodeArchive`, unless the backup is from a release that did not sign them. */
+  /** Set by `decodeArchive`, unless the backup has no signature. */
   readonly signature?: { readonly digest: Buffer; readonly mac: string } | undefined;
   /** Set by `decodeArchive` for format 2. */
   readonly isEncrypted?: boolean;
@@ -142,6 +144,8 @@ export async function decodeArchive(
     if (stateBytes && stateBytes.length > maxStateBytes) throw new Error("its cluster state is too large");
     const state = validateClusterState(JSON.parse(stateBytes?.toString() ?? "null"));
     if (!state.ok) throw new Error(state.error);
+    const tooNew = migrations.problemWith(formatOf(marathon));
+    if (tooNew !== undefined) throw new Error(tooNew);
     return {
       createdAtMs,
       state: state.value,
