@@ -1,3 +1,4 @@
+import { registrySecretValue } from "@mesolite/base";
 import { parseAcls } from "@mesolite/http-api";
 import { decodeUtf8 } from "@mesolite/wire";
 import { expect, it } from "vitest";
@@ -41,4 +42,20 @@ it.each([
   if (!acls.ok) throw new Error(acls.error);
   const { secrets, config } = c.marathon.state;
   expect(registrySecretOf({ secrets, config: { ...config, acls: acls.value } }, id, name)).toBe(secret);
+});
+
+it.each([
+  ["123456789012.dkr.ecr.eu-west-1.amazonaws.com", "AWS", "access key"],
+  ["123456789012.dkr-ecr.eu-west-1.on.aws", "AWS", "access key"],
+  ["123456789012.dkr.ecr.eu-west-1.amazonaws.com", "AKIAEXAMPLE", undefined],
+  ["europe-docker.pkg.dev", "oauth2accesstoken", "_json_key"],
+  ["shop.azurecr.io", "00000000-0000-0000-0000-000000000000", "service principal"],
+  ["r.example", "AWS", undefined],
+])("a login to %s as %s is refused if it expires", (host, username, advice) => {
+  const value = registrySecretValue(host, username, "password");
+  const response = cluster(0).http("PUT", `/v2/secrets/eng/_registries/${host}`, { value });
+  expect([response.status === 422, JSON.stringify(response)]).toEqual([
+    advice !== undefined,
+    expect.stringContaining(advice ?? ""),
+  ]);
 });

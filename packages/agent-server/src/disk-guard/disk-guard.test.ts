@@ -16,6 +16,8 @@ test.each(["sandbox", "volume", "layer", "inodes", "log", "host file"])(
     onTestFinished(() => rmSync(workDir, { recursive: true }));
     let exit: (exited: ContainerExited) => void = () => {};
     let layerBytes = 0;
+    // With the containerd image store, a layer is not on the disk of the engine's own directory.
+    const dir = kind === "layer" ? "/proc" : `${workDir}/engine`;
     const backend: Partial<Containerizer> = {
       launch: async ({ containerId }) => ({
         kind: "started",
@@ -23,7 +25,7 @@ test.each(["sandbox", "volume", "layer", "inodes", "log", "host file"])(
       }),
       kill: async (containerId) => exit({ containerId, exit: { kind: "signaled", signal: 9 } }),
       destroy: async () => {},
-      storage: async (id) => (id === "hog" ? { dir: `${workDir}/engine`, layerBytes, volumePaths: [] } : undefined),
+      storage: async (id) => (id === "hog" ? { dir, layerDir: `${workDir}/engine`, layerBytes, volumePaths: [] } : undefined),
       onExit(listener) {
         exit = listener;
         return () => {};
@@ -37,7 +39,7 @@ test.each(["sandbox", "volume", "layer", "inodes", "log", "host file"])(
     mkdirSync(`${workDir}/engine`);
     for (const containerId of ["db", "hog"]) {
       const [sandboxDir, hostPath] = [`${workDir}/${containerId}`, `${workDir}/${containerId}-data`];
-      for (const dir of [sandboxDir, hostPath]) mkdirSync(dir);
+      for (const path of [sandboxDir, hostPath]) mkdirSync(path);
       symlinkSync(hostPath, `${sandboxDir}/data`);
       writeFileSync(`${hostPath}/rows`, randomBytes(containerId === "db" ? 3 * mib : 1));
       const spec: Partial<ContainerSpec> = {

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startForwardProxy } from "../../../../tests/support/forward-proxy.ts";
+import { accessKey, ecrHost, startMockEcr } from "../../../../tests/support/mock-ecr.ts";
 import { serve } from "../../test/serve.ts";
 import { verifyLogin } from "./verify-login.ts";
 
@@ -25,4 +26,13 @@ test("the check goes through https_proxy", async () => {
     reason: expect.stringContaining("403"),
   });
   expect([...proxy.targets]).toEqual(["registry.invalid:443"]);
+});
+
+test("an access key for ECR is checked with AWS", async () => {
+  await startMockEcr();
+  const verdicts = [accessKey.password, "wrong"].map((password) => verifyLogin(ecrHost, accessKey.username, password));
+  expect(await Promise.all(verdicts)).toEqual([
+    { kind: "accepted" },
+    { kind: "rejected", reason: "The signature does not match" },
+  ]);
 });

@@ -6,6 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { nginxContainer } from "../../test/nginx.ts";
 import type { ContainerExited } from "../containerizer.ts";
@@ -34,6 +35,7 @@ const engine = { containers: new Set<string>(), down: false, dieAt: /never/, han
  */
 const ended = { state: {}, limits: {}, output: "", hasStarted: false };
 const calls: string[] = [];
+const api = { version: "1.40", created: Promise.resolve<unknown>(undefined) };
 const server = createServer((request, response) => {
   const call = `${request.method} ${request.url}`;
   calls.push(call);
@@ -48,7 +50,9 @@ function respond(request: IncomingMessage, response: ServerResponse): void {
   const url = new URL(request.url ?? "", "http://engine");
   const name = url.searchParams.get("name") ?? /\/containers\/([^/]+)/.exec(url.pathname)?.[1] ?? "";
   const reply = (status: number, body: unknown) => void response.writeHead(status).end(JSON.stringify(body));
-  if (url.pathname === "/version") return reply(200, { Version: "1", ApiVersion: "1.40" });
+  if (url.pathname === "/version") return reply(200, { Version: "1", ApiVersion: api.version });
+  if (url.pathname === "/_ping") return void response.writeHead(200, { "Api-Version": api.version }).end();
+  if (url.pathname.endsWith("/containers/create")) api.created = json(request).catch(() => undefined);
   if (url.pathname.endsWith("/logs")) {
     if (ended.output === "") return void response.writeHead(200).end();
     return reply(501, { message: "configured logging driver does not support reading" });
@@ -119,6 +123,27 @@ test("removes a container whose start request got no response, once the engine i
   await sweep();
   expect([...engine.containers]).toEqual([]);
   await containerizer.close();
+});
+
+test.each([
+  ["1.43", true],
+  ["1.52", false],
+])("with the API %s, whether a MAC address is also set for the whole container is %s", async (version, isForContainer) => {
+  const containerizer = make();
+  api.version = version;
+  onTestFinished(() => void (api.version = "1.40"));
+  const MacAddress = "92:d0:c6:0a:29:33";
+  const parameters = [
+    { key: "mac-address", value: MacAddress },
+    { key: "network", value: "lan" },
+  ];
+  await containerizer.launch({ ...spec, docker: { ...spec.docker!, parameters } }, 1);
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
+  engine.containers.clear();
+  const body = (await api.created) as Record<string, unknown>;
+  expect(body["NetworkingConfig"]).toEqual({ EndpointsConfig: { lan: { MacAddress } } });
+  expect(body["MacAddress"]).toBe(isForContainer ? MacAddress : undefined);
 });
 
 test("reports a failed launch even if the removal request hangs", async () => {
