@@ -27,7 +27,7 @@ import { ensureImage, type ImageProviders } from "./ensure-image.ts";
 import { imageUsers } from "./image-users.ts";
 import type { KeptLayers } from "./kept-layers.ts";
 import { adaptToPodman } from "./podman.ts";
-import type { ContainerBody } from "./run-options.ts";
+import { type ContainerBody, needsContainerMacAddress } from "./run-options.ts";
 import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 import { mountSubPaths, ownSubPaths } from "./sub-path-mounts.ts";
 import type { VolumeSeeder } from "./volume-seeder.ts";
@@ -139,6 +139,7 @@ export async function launchDocker(
   if (subPaths.length > 0) (body.value.HostConfig.Mounts ??= []).push(...subPaths);
   limitEngineLog(body.value, await dependencies.defaultLogDriver());
   await adaptToPodman(body.value, dependencies.engine);
+  if ("MacAddress" in body.value && !needsContainerMacAddress(await dependencies.engine.ping())) delete body.value["MacAddress"];
   const reserved = await unlessAborted(reserving, signal).catch(() => err("the container was killed before it started"));
   if (!reserved.ok) return reserved;
   const joined = await attachments.attach(spec, body.value, reserved.value);

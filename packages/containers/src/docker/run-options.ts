@@ -3,6 +3,7 @@
  * If an option is not supported here, the launch fails with an error that names the option.
  */
 import { err, ok, type Result } from "@mesolite/base";
+import type { EngineIdentity } from "./engine.ts";
 import { type Mount, parseGpus, parseMount } from "./mount-option.ts";
 import { fieldsOf } from "./option-fields.ts";
 import { readPairsFile, readProfile } from "./option-file.ts";
@@ -217,10 +218,12 @@ const endpoint = (body: ContainerBody) => {
   return (body.NetworkingConfig.EndpointsConfig[body.HostConfig.NetworkMode] ??= {});
 };
 
-/**
- * Sets the MAC address in two places. Engines before API 1.44 read the top-level field, and later versions read the field of the
- * network endpoint. All versions accept a request with both.
- */
+/** Docker reads the MAC address from the endpoint since API 1.44, and rejects the container-wide field since 1.52. */
+export function needsContainerMacAddress({ apiMinor, isPodman }: EngineIdentity): boolean {
+  return apiMinor < 44 || isPodman;
+}
+
+/** Sets both fields. The launch removes the container-wide one unless the engine needs it. */
 const setMacAddress: Setter = (body, value) => {
   if (!/^[\da-f]{2}([:-][\da-f]{2}){5}$/i.test(value)) return 'expected an address such as "92:d0:c6:0a:29:33"';
   body["MacAddress"] = value;

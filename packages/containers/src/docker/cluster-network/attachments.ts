@@ -18,7 +18,7 @@ import {
 import { readPublished } from "../../isolators/dns/dns-isolator.ts";
 import { reportedNetwork } from "../docker-container.ts";
 import type { Engine, EngineIdentity } from "../engine.ts";
-import type { ContainerBody } from "../run-options.ts";
+import { type ContainerBody, needsContainerMacAddress } from "../run-options.ts";
 import { SharedCalls } from "../shared-calls.ts";
 import { checkOutsider, checkParameters, chooseNetworks } from "./choose-networks.ts";
 import { ensureEngineNetwork } from "./engine-network.ts";
@@ -67,9 +67,6 @@ interface Reservation {
   readonly networks: readonly JoinedNetwork[];
   readonly resolver: ResolverSettings;
 }
-
-/** Earlier versions of the Engine API take the MAC address from the container, and not from its endpoint. */
-const endpointMacApiMinor = 44;
 
 export class Attachments {
   readonly #engine: Engine;
@@ -223,7 +220,7 @@ export class Attachments {
     const endpoint = { IPAMConfig: { IPv4Address: lease.address }, MacAddress: lease.macAddress };
     body.HostConfig.NetworkMode = machine.bridge;
     body.NetworkingConfig = { EndpointsConfig: { [machine.bridge]: endpoint } };
-    if (engine.apiMinor < endpointMacApiMinor) body["MacAddress"] = lease.macAddress;
+    if (needsContainerMacAddress(engine)) body["MacAddress"] = lease.macAddress;
     hideHostname(body);
     return ensured;
   }
