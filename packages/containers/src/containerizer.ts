@@ -77,8 +77,10 @@ export interface LayerData {
 
 /** What a container engine stores for a container outside its sandbox. */
 export interface EngineStorage {
-  /** The engine's directory for the container, which holds its log and is on the same disk as its writable layer. */
+  /** The engine's directory for the container, which holds its log. */
   readonly dir: string;
+  /** A directory on the disk of the writable layer. With the containerd image store, that can be another disk. */
+  readonly layerDir: string;
   readonly layerBytes: number;
   /** The engine's own writable volumes, such as those that the image declares. */
   readonly volumePaths: readonly string[];

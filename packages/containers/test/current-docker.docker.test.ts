@@ -1,8 +1,11 @@
 // The Docker containerizer on a current Docker, whose containerd image store does not report the layer of a container.
 // @module-tag slow
+import { expect, test } from "vitest";
 import { startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { addNetns } from "../../../tests/support/machines/netns.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
+import { Engine } from "../src/docker/engine.ts";
+import { imageDirectories } from "../src/docker/image-directories.ts";
 import { testKeptFiles } from "./docker-kept-files.ts";
 import { dockerWorld } from "./docker-world.ts";
 
@@ -21,6 +24,15 @@ afterAll(async () => {
   world?.remove();
   await engine?.stop();
   netns?.remove();
+});
+
+test("the images are found where the engine's containerd has them", async () => {
+  const directories = await imageDirectories(await new Engine(engine.socket).call({ method: "GET", path: "/info" }));
+  const root = `${engine.directory}/data/containerd/daemon`;
+  expect(directories.toSorted()).toEqual([
+    `${root}/io.containerd.content.v1.content`,
+    `${root}/io.containerd.snapshotter.v1.overlayfs`,
+  ]);
 });
 
 testKeptFiles(() => ({ socket: engine.socket, world, containerizer }));

@@ -31,7 +31,7 @@ export async function measureStores(
     const isElsewhere = dev !== undefined && ((await stat(sandboxDir).catch(() => undefined))?.dev ?? dev) !== dev;
     if (ownId === containerId && !isElsewhere) paths.set(sandboxDir, { containerId, mayBeOld: false });
     const engine = await containerizer.storage?.(ownId).catch(() => undefined);
-    const layerBytes = engine && unit === "bytes" && (await isOnDisk(engine.dir)) ? engine.layerBytes : undefined;
+    const layerBytes = engine && unit === "bytes" && (await isOnDisk(engine.layerDir)) ? engine.layerBytes : undefined;
     stores.set(ownId, { containerId, used: layerBytes, mayBeOld: false });
     for (const path of [...volumePaths, ...(engine ? [engine.dir, ...engine.volumePaths] : [])])
       if (await isOnDisk(path)) paths.set(path, { containerId, mayBeOld: true });

@@ -2,6 +2,7 @@
 import { statfs } from "node:fs/promises";
 import { errorMessage, isStoredImage } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
+import { type EngineInfo, imageDirectories } from "./image-directories.ts";
 import { imagePath } from "./image-name.ts";
 import { type PulledImage, PulledImages } from "./pulled-images.ts";
 import type { RemoveLater } from "./remove-later.ts";
@@ -39,8 +40,6 @@ interface ListedContainer {
 const minIdleMs = 10 * 60_000;
 /** A login that is forgotten only causes another pull. */
 const maxLogins = 20;
-/** The location of images if the engine uses the containerd image store. The engine's API does not report it. */
-const containerdRoot = "/var/lib/containerd";
 
 export class ImageGc {
   readonly #engine: Engine;
@@ -208,12 +207,11 @@ export class ImageGc {
   async #isShort(): Promise<boolean> {
     const { headroom, minFreeBytes = 0 } = this.#options;
     if (headroom === 0 && minFreeBytes === 0) return false;
-    type Info = { readonly DockerRootDir: string; readonly DriverStatus?: readonly (readonly string[])[] | null };
-    const { DockerRootDir, DriverStatus } = await this.#engine.call<Info>({ method: "GET", path: "/info" });
-    const usesContainerd = DriverStatus?.some(([, value]) => value?.startsWith("io.containerd.snapshotter"));
-    const ofContainerd = usesContainerd ? await statfs(containerdRoot).catch(() => undefined) : undefined;
-    const { bavail, blocks, bsize } = ofContainerd ?? (await statfs(DockerRootDir));
-    return bavail < Math.max(headroom * blocks, Math.min((2 * minFreeBytes) / bsize, blocks / 10));
+    const directories = await imageDirectories(await this.#engine.call<EngineInfo>({ method: "GET", path: "/info" }));
+    const disks = await Promise.all(directories.map((directory) => statfs(directory)));
+    return disks.some(
+      ({ bavail, blocks, bsize }) => bavail < Math.max(headroom * blocks, Math.min((2 * minFreeBytes) / bsize, blocks / 10)),
+    );
   }
 
   #list(): Promise<readonly ListedImage[]> {

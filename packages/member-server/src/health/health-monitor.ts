@@ -5,6 +5,7 @@ import { TLSSocket } from "node:tls";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
 import { daemons } from "@mesolite/base/daemons";
+import { type EngineInfo, imageDirectories } from "@mesolite/containers/image-directories";
 import { KernelChanges } from "@mesolite/host-network";
 import { ConnectionPool } from "@mesolite/net";
 import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
@@ -51,7 +52,7 @@ export class HealthMonitor {
   readonly #histories = new Map<ComponentName, DaemonHistory>();
   readonly #inProgress = new Map<string, Promise<void>>();
   readonly #docker = new DaemonHistory(performance.now());
-  #dockerRoot: string | undefined;
+  #dockerDirectories: readonly string[] = [];
   #diskWarnings: readonly ClusterWarning[] = [];
   #partWarnings: readonly ClusterWarning[] = [];
 
@@ -153,11 +154,13 @@ export class HealthMonitor {
       if (this.#dockerSocket === undefined) return;
       // /info starts several programs, so it is requested only once for each start of the engine.
       const path = this.#docker.isResponding ? "/_ping" : "/info";
-      const { DockerRootDir: root } = await this.#probe("docker", this.#docker, {
+      const info: Partial<EngineInfo> = await this.#probe("docker", this.#docker, {
         address: { path: this.#dockerSocket },
         send: { method: "GET", path },
       });
-      if (typeof root === "string") this.#dockerRoot = root;
+      const { DockerRootDir } = info;
+      if (typeof DockerRootDir === "string")
+        this.#dockerDirectories = [DockerRootDir, ...(await imageDirectories({ ...info, DockerRootDir }))];
     });
   }
 
@@ -171,7 +174,7 @@ export class HealthMonitor {
         `${this.#workDirOf("agent")}/volumes`,
         layout.logs,
         layout.backups,
-        this.#dockerRoot ?? layout.dir,
+        ...this.#dockerDirectories,
       ]);
     });
   }
