@@ -51,3 +51,23 @@ export function registryLoginOf(secretName: string): RegistryLogin | undefined {
 export function registrySecretValue(registry: string, username: string, password: string): string {
   return JSON.stringify({ auths: { [registry]: { username, password } } });
 }
+
+/** Returns undefined unless the host is a private registry of Amazon ECR. */
+export function ecrRegistryOf(host: string): { readonly region: string; readonly api: string } | undefined {
+  const pattern = /^\d{12}\.dkr[.-]ecr(-fips)?\.([a-z\d-]+)\.(amazonaws\.com(?:\.cn)?|on\.aws)(?::443)?$/;
+  const [, fips = "", region, domain] = pattern.exec(host) ?? [];
+  if (region === undefined) return undefined;
+  const api = domain === "on.aws" ? `ecr${fips}.${region}.api.aws` : `${fips ? "ecr-fips" : "api.ecr"}.${region}.${domain}`;
+  return { region, api: `https://${api}/` };
+}
+
+/** Recognizes the short-lived passwords that the cloud providers' tools print, by their fixed user names. Returns what to use instead. */
+export function expiringLoginProblem(host: string, username: string | undefined): string | undefined {
+  if (username === "AWS" && ecrRegistryOf(host))
+    return "this password expires after 12 hours. Log in with an access key instead: its ID is the user name, and its secret the password";
+  if (username === "oauth2accesstoken" && /(^|\.)(gcr\.io|pkg\.dev)$/.test(host))
+    return "this password expires after an hour. Log in as _json_key instead, with the key file of a service account as the password";
+  if (username === "00000000-0000-0000-0000-000000000000" && host.endsWith(".azurecr.io"))
+    return "this password expires after 3 hours. Log in with a service principal or a token of the registry instead";
+  return undefined;
+}

@@ -41,7 +41,9 @@ export async function logIn(address: string, group: string, options: LoginOption
   if (username === "" || password === "") throw new CommandError("The user name and the password must not be empty");
   const verdict = options.verify ? await verifyLogin(registry, username, password) : undefined;
   if (verdict?.kind === "rejected")
-    throw new CommandError(`${registry} rejected the user name or the password. Nothing was stored`);
+    throw new CommandError(
+      `${registry} rejected the user name or the password${verdict.reason ? ` (${verdict.reason})` : ""}. Nothing was stored`,
+    );
   if (verdict?.kind === "unknown") writeErr(`Warning: cannot check the password with ${registry}: ${verdict.reason}\n`);
   const value = registrySecretValue(registry, username, password);
   await change(registry, marathonAt(options.marathon).secrets.set(registrySecretName({ group, registry }), { value }));

@@ -2,13 +2,20 @@
 import { get as getPlainly } from "node:http";
 import { get as getSecurely } from "node:https";
 import { dockerHub } from "@mesolite/base";
+import { ecrLogin } from "@mesolite/net/aws";
 import { environmentProxy, throughProxy } from "@mesolite/net/proxies";
 
-export type Verdict = { readonly kind: "accepted" | "rejected" } | { readonly kind: "unknown"; readonly reason: string };
+export type Verdict =
+  | { readonly kind: "accepted" }
+  | { readonly kind: "rejected"; readonly reason?: string }
+  | { readonly kind: "unknown"; readonly reason: string };
 
 const timeoutMs = 10_000;
 
 export async function verifyLogin(registry: string, username: string, password: string): Promise<Verdict> {
+  const exchanged = await ecrLogin(registry, { username, password });
+  if (exchanged?.ok) return { kind: "accepted" };
+  if (exchanged) return { kind: exchanged.error.isRejected ? "rejected" : "unknown", reason: exchanged.error.message };
   const signal = AbortSignal.timeout(timeoutMs);
   // Unlike the cluster's clients, these requests trust the public certificate authorities.
   const get = async (url: URL, headers = {}): Promise<{ status: number | undefined; challenge: string }> => {

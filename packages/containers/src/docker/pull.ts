@@ -1,13 +1,14 @@
 /** Finds and pulls images. Concurrent launches of the same image share one lookup and one pull. */
 import { hash } from "node:crypto";
-import { err, errorMessage, isStoredImage, ok, type Result, imageDetailsOf } from "@mesolite/base";
+import { err, errorMessage, expiringLoginProblem, isStoredImage, ok, type Result, imageDetailsOf } from "@mesolite/base";
+import { ecrLogin } from "@mesolite/net/aws";
 import { DownloadProgress, type OnBytes } from "../download-progress.ts";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
 import type { ImageGc } from "./image-gc.ts";
 import { type ImageName, imagePath, shortName } from "./image-name.ts";
 import { progressFailure } from "./progress-failure.ts";
-import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
+import { authHeader, registryAuth, type RegistryLogin, registryLogin, usesCredentialHelpers } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
 
@@ -103,8 +104,8 @@ export class ImagePuller {
     if (isStoredImage(image.full))
       return err(`${image.full} is a stored image, which this Marathon does not support; upgrade it`);
     const agentConfig = this.#agentConfig();
-    const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
-    const key = `${image.full} ${auth ?? ""}`;
+    const auth = registryLogin(own.config, image.registry) ?? registryLogin(agentConfig.config, image.registry);
+    const key = `${image.full} ${auth ? authHeader(auth) : ""}`;
     const login = loginOf(image, own);
     if (login !== undefined) this.#privatePulls.add(image);
     const pulled = await this.#progress
@@ -113,7 +114,9 @@ export class ImagePuller {
         return this.#pulls.run(key, () => this.#gc?.recordPull(image.full, pull, login) ?? pull());
       })
       .finally(() => this.#privatePulls.delete(image));
-    return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
+    if (pulled.ok) return pulled;
+    const expiry = expiringLoginProblem(image.registry, auth?.username);
+    return err(pulled.error + (auth ? (expiry === undefined ? "" : `; ${expiry}`) : credentialHints([own, agentConfig])));
   }
 
   /** Builds the image for containers without a command, if it is missing. */
@@ -121,13 +124,16 @@ export class ImagePuller {
     return this.#pulls.run(holderImage, () => ensureHolderImage(this.#engine));
   }
 
-  async #pull(image: ImageName, auth: string | undefined, onBytes: OnBytes): Promise<Result<void>> {
+  async #pull(image: ImageName, auth: RegistryLogin | undefined, onBytes: OnBytes): Promise<Result<void>> {
+    const { username, password = "" } = auth ?? {};
+    const issued = username === undefined ? undefined : await ecrLogin(image.registry, { username, password });
+    if (issued?.ok === false) return err(`could not pull image ${image.full}: cannot log in to ECR: ${issued.error.message}`);
     try {
       const stream = await this.#engine.stream({
         method: "POST",
         path: "/images/create",
         query: { fromImage: image.repository, tag: image.tag },
-        headers: auth === undefined ? {} : { "X-Registry-Auth": auth },
+        headers: auth === undefined ? {} : { "X-Registry-Auth": authHeader({ ...auth, ...issued?.value }) },
       });
       const failure = await progressFailure(stream, onBytes);
       return failure === undefined ? ok(undefined) : err(`could not pull image ${image.full}: ${failure}`);

@@ -48,25 +48,34 @@ export function usesCredentialHelpers({ credsStore, credHelpers }: DockerConfig)
   return Boolean(credsStore) || Object.keys(credHelpers ?? {}).length > 0;
 }
 
-/** Returns the X-Registry-Auth header for `registry`, or undefined if there are no credentials for it. */
-export function registryAuth(config: DockerConfig | undefined, registry: string): string | undefined {
+/** The content of the X-Registry-Auth header. */
+export type RegistryLogin = Readonly<Partial<Record<"username" | "password" | "identitytoken" | "serveraddress", string>>>;
+
+/** Returns undefined if there are no credentials for `registry`. */
+export function registryLogin(config: DockerConfig | undefined, registry: string): RegistryLogin | undefined {
   for (const [serveraddress, entry] of Object.entries(config?.auths ?? {})) {
     const login = hostOf(serveraddress) === hostOf(registry) ? loginOf(entry) : undefined;
-    if (!login) continue;
-    // Go's base64 URL encoding requires the padding that Node's "base64url" omits.
-    return Buffer.from(JSON.stringify({ ...login, serveraddress }))
-      .toString("base64")
-      .replaceAll("+", "-")
-      .replaceAll("/", "_");
+    if (login) return { ...login, serveraddress };
   }
   return undefined;
+}
+
+export function authHeader(login: RegistryLogin): string {
+  // Go's base64 URL encoding requires the padding that Node's "base64url" omits.
+  return Buffer.from(JSON.stringify(login)).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
+}
+
+/** Returns the X-Registry-Auth header for `registry`, or undefined if there are no credentials for it. */
+export function registryAuth(config: DockerConfig | undefined, registry: string): string | undefined {
+  const login = registryLogin(config, registry);
+  return login && authHeader(login);
 }
 
 /**
  * Returns undefined for an entry without credentials, which `docker login` writes when it uses a credential store. The entry is
  * untrusted input.
  */
-function loginOf(entry: unknown): Readonly<Record<string, string>> | undefined {
+function loginOf(entry: unknown): RegistryLogin | undefined {
   const { auth, username, password, identitytoken } = (entry ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof identitytoken === "string" && identitytoken !== "") return { identitytoken };
   if (typeof auth === "string" && auth !== "") {

@@ -3,8 +3,8 @@
  * secrets to plugins.
  */
 import { type JobDefinition, type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
-import { err, isComposeService, ok, type Result } from "@mesolite/base";
-import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
+import { err, expiringLoginProblem, isComposeService, ok, registryLoginOf, type Result } from "@mesolite/base";
+import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import { forgetSecret, storeSecret } from "../deployments/settle-secrets.ts";
 import type { ApiResponse } from "../messages.ts";
@@ -63,9 +63,16 @@ export function sealValue(
   const value = readValue(body);
   if (!value.ok) return value;
   if (!seal) return err({ kind: "conflict", code: "featureDisabled", message: noKey });
-  const unusable = seal.certificateProblem?.(value.value, name);
+  const unusable = seal.certificateProblem?.(value.value, name) ?? loginProblem(value.value, name);
   if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
   return ok(sealBytes(state, name, value.value, seal));
+}
+
+/** A login that expires would pass the release, and fail when a task next moves to another machine. */
+function loginProblem(value: Uint8Array, name: string): string | undefined {
+  const host = registryLoginOf(name)?.registry;
+  if (host === undefined) return undefined;
+  return expiringLoginProblem(host, /"username"\s*:\s*"([^"]*)"/.exec(decodeUtf8(value))?.[1]);
 }
 
 export function sealBytes(state: MarathonState, name: string, value: Uint8Array, seal: SecretSeal): SealedValue {
