@@ -5,6 +5,7 @@ import { project, WholeReleases } from "./invariants/whole-releases.ts";
 import { openSimSeal } from "./nodes/secrets.ts";
 import { Violation } from "./violation.ts";
 import { changePreview, checkPreviewExpired } from "./workloads/preview-operator.ts";
+import { ProtectionOperator } from "./workloads/protection-operator.ts";
 import { World } from "./world.ts";
 
 const faultPhaseMs = 10 * 60_000;
@@ -24,6 +25,7 @@ export function runReleases(seed: number): number {
   const world = new World(seed, { agents, frameworks: 1, masters: 1, marathons: draw.pick([1, 3]) });
   const { queue, clients } = world;
   const whole = new WholeReleases(({ sealed, name }) => decodeUtf8(openSimSeal(decodeBase64(sealed)!, name)!));
+  const protection = new ProtectionOperator();
   let [sent, secret, rollbacks] = [0, 1, 0];
 
   function act(isRepair = false): void {
@@ -31,6 +33,7 @@ export function runReleases(seed: number): number {
     if (!state) return;
     whole.check(state);
     if (!isRepair) changePreview(clients.operators.marathon, draw, state);
+    if (!isRepair) protection.act(clients.operators.marathon, draw, state);
     const { marathon } = clients.operators;
     if (draw.chance(0.35))
       return marathon.write("rollBack", "*", { method: "POST", path: `/v2/releases${project.id}/rollback` }, (status) => {
@@ -70,7 +73,7 @@ export function runReleases(seed: number): number {
     if (world.leadingMarathon?.marathon?.state.root.apps.get(project.web)?.cpus === excessiveCpus) act(true);
     world.run(60_000);
   }
-  checkSettled(world, whole);
+  checkSettled(world, whole, protection);
   return rollbacks;
 }
 
@@ -87,11 +90,12 @@ function appOf(id: string, cmd: string, isStuck: boolean): object {
 }
 
 /** Exactly the apps of the newest release run, and every release has an outcome. */
-function checkSettled({ leadingMarathon, agents }: World, whole: WholeReleases): void {
+function checkSettled({ leadingMarathon, agents }: World, whole: WholeReleases, protection: ProtectionOperator): void {
   const state = leadingMarathon?.marathon?.state;
   if (!state) throw new Violation("releases", "no Marathon leads at quiescence");
   whole.check(state);
   checkPreviewExpired(state);
+  protection.check(state);
   const releases = state.releases.of(project.id);
   const open = releases.find(({ outcome }) => outcome === "deploying");
   if (open) throw new Violation("releases", `release ${open.number} has no outcome at quiescence`);
