@@ -21,6 +21,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   diff: async () => (await import("./diff/diff-command.ts")).addDiffCommand,
   convert: async () => (await import("./convert/convert-command.ts")).addConvertCommand,
   job: async () => (await import("./job/job-command.ts")).addJobCommand,
+  project: async () => (await import("./project/project-command.ts")).addProjectCommand,
   secret: async () => (await import("./secret/secret-command.ts")).addSecretCommand,
   env: async () => (await import("./secret/env-command.ts")).addEnvCommand,
   artifact: async () => (await import("./artifact/artifact-command.ts")).addArtifactCommand,
@@ -91,6 +92,7 @@ export const aliases: Readonly<Record<string, string>> = {
   service: "services",
   network: "networks",
   app: "apps",
+  projects: "project",
   deployment: "deployments",
 };
 

@@ -25,7 +25,7 @@ Set up a cluster
   cluster status       show its machines and problems
 
 More commands
-  Apps         get, diff, convert, deployments, versions, promote, kill, job, queue
+  Apps         project, get, diff, convert, deployments, versions, promote, kill, job, queue
   Data         volumes, env, secret, image, registry, artifact, cp
   Network      services, networks, port-forward
   Monitoring   notify, top, events, history, usage
@@ -67,6 +67,7 @@ Contexts
 
 Apps
   apps [APP]          list apps and pods with their state and the reason for it, or show one in detail
+  project [NAME]      show what the cluster records about a Compose project; also: project list, protect, unprotect
   get APP             print the definition of an app, pod, group or job in the form that apply accepts
   deployments [APP]   list the deployments in progress, and what they are waiting for
   apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running

@@ -34,12 +34,14 @@ export function releaseTable(id: string, releases: readonly Release[], width = 0
   const rows = releases.map((release) => {
     const { number, version, principal = "-", outcome, reason, revision } = release;
     const changes = `${changesText(id, release)}${reason ? ` (${withMachineNames(reason)})` : ""}`;
-    const commit = revision
-      ? [revision.commit.slice(0, 8), revision.branch, revision.hasChanges && "(modified)"].filter(Boolean).join(" ")
-      : "-";
+    const commit = revision ? revisionText(revision) : "-";
     return [String(number), version.slice(0, 16).replace("T", " "), principal, outcome, ...(hasCommits ? [commit] : []), changes];
   });
   return table(["RELEASE", "TIME (UTC)", "BY", "OUTCOME", ...(hasCommits ? ["COMMIT"] : []), "CHANGES"], rows, width);
+}
+
+export function revisionText({ commit, branch, hasChanges }: NonNullable<Release["revision"]>): string {
+  return [commit.slice(0, 8), branch, hasChanges && "(modified)"].filter(Boolean).join(" ");
 }
 
 function changesText(groupId: string, { kind, restores, changes, secrets, discardedSecrets = [] }: Release): string {

@@ -23,6 +23,7 @@ import { volumes } from "../volumes/volumes.ts";
 import { LogSearch } from "./log-search.tsx";
 import { projectMessages as texts } from "./messages.ts";
 import { ProjectAddresses, StopButton } from "./project-list.tsx";
+import { ProjectRecord } from "./project-record.tsx";
 import { ProjectState, revisionText } from "./project-table.tsx";
 import { Variables } from "./variables.tsx";
 
@@ -51,6 +52,7 @@ export function ProjectPage(): ReactNode {
           <Name text={id} />
         </h1>
         {project && <ProjectState project={project} rows={rows} />}
+        {project?.protection && <span className="muted">{texts.protected}</span>}
         {project && (
           <div className="buttons">
             {project.stopped.length > 0 && <StopButton id={id} action="start" />}
@@ -120,6 +122,7 @@ function Overview({ project, services }: { project: Project; services: readonly 
           <DataTable label={messages.volumes} rows={stored.data} columns={columns} rowKey={(one) => one.id} empty="" isFiltered />
         </section>
       )}
+      <ProjectRecord project={project} />
       <Suspense>{selected && <VolumeDialog {...selected} close={() => select(undefined)} />}</Suspense>
     </>
   );
