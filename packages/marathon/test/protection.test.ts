@@ -2,6 +2,7 @@
 import { operations, pathPatternOf, serverOperations, type WriteOperationId } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
 import { forbiddenServerWrite } from "../src/api/stored-content.ts";
+import { restoredStore } from "../src/index.ts";
 import { sleepApp } from "./fake-cluster.ts";
 import { resident } from "./resident-app.ts";
 import { allow, teamRules, teams } from "./teams.ts";
@@ -337,8 +338,20 @@ describe("the protection", () => {
     c.restart();
     expect(as("bob", "POST", "/v2/releases", release("shop", "a"))).toMatchObject(refusal("is protected"));
     expect(as("olga", "DELETE", "/v2/groups/eng?deleteVolumes=true")).toMatchObject(refusal("protected"));
+    expect(done("bob", "GET", "/v2/projects/eng/shop")).toMatchObject({ services: [], protection: { branch: "main" } });
     done("ann", "DELETE", path);
     expect(c.marathon.state.projects.all()).toEqual([]);
+  });
+
+  it("survives the restore of an older backup", () => {
+    const { c, as, protect } = setUp();
+    const backup = new Map(c.store);
+    protect();
+    const restored = restoredStore(c.store, backup, c.nowMs);
+    c.store.clear();
+    for (const [key, value] of restored) c.store.set(key, value);
+    c.restart();
+    expect(as("bob", "POST", "/v2/projects/eng/shop/stop")).toMatchObject(refusal("is protected"));
   });
 
   it("is changed only by the user who has set it, and by administrators", () => {

@@ -28,7 +28,8 @@ export const listProjects: Read = (state, _params, request) => {
 export const getProject: Read = (state, [path = ""], request) => {
   const [id, canView] = [absoluteId(path), viewOf(state, request)];
   const project = state.projects.get(id);
-  if (project?.services.some(canView)) return json<Project>(projectJson(state, project, canView));
+  // A protected project has a record also without services.
+  if (project && [id, ...project.services].some(canView)) return json<Project>(projectJson(state, project, canView));
   return refusalResponse(forbidden(state, request, "view_apps", id) ?? { kind: "groupNotFound", id });
 };
 

@@ -4,6 +4,7 @@ import type { Instance } from "../model/instance.ts";
 import { hasVolume, volumesExcept } from "../model/reservation.ts";
 import { partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { EvacuationRecord } from "../state/evacuation-state.ts";
+import type { StoredProject } from "../state/project-state.ts";
 import { type NamedVolumeRecord, retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { type Contents, isSameStore, keysWith, read, records } from "./stored-records.ts";
@@ -69,6 +70,12 @@ export function restoredStore(current: Contents, saved: Contents, nowMs: number)
   for (const record of records<AcmeHost>(current, storeKeys.acmeHost(""))) {
     const restored = read<AcmeHost>(backup, storeKeys.acmeHost(record.host))?.certificate;
     if ((record.certificate?.expiresAtMs ?? 0) > (restored?.expiresAtMs ?? 0)) put(storeKeys.acmeHost(record.host), record);
+  }
+  // An older backup must neither lift a protection, nor bring back an expiry that was cancelled for it.
+  for (const { id, protection } of records<StoredProject>(current, storeKeys.project("/"))) {
+    if (!protection) continue;
+    put(storeKeys.project(id), { id, services: [], ...read<StoredProject>(backup, storeKeys.project(id)), protection });
+    result.delete(storeKeys.expiry(id));
   }
   // An evacuation belongs to maintenance that is in progress. One from the backup would empty an agent that is back in service.
   for (const key of keysWith(backup, storeKeys.evacuation(""))) result.delete(key);
