@@ -13,6 +13,8 @@ const objectionCodes = {
   filesUnchecked: "An agent has not reported what an upload would change in a volume.",
   projectRenamed: "A project would start without the data that it has under another name.",
   serviceFromOtherFiles: "A service would be removed or replaced by other files than those that deployed it.",
+  otherFiles: "A release has other Compose files, profiles or env files than its project records.",
+  outdatedCheckout: "A release comes from a checkout that lacks the deployed commit.",
   notFromProject: "The group of a project has members that are not its services.",
   variableUnset: "A variable or env file that a service was deployed with is missing.",
   variableDiffers: "A local variable has another value than the one that is stored for the project.",
@@ -20,7 +22,21 @@ const objectionCodes = {
   expiryAdded: "An existing project would get an expiry.",
 } as const;
 
-const consentSchema = enumOf(["downtime", "dataLoss", "removal", "openAccess"]);
+const name = (description: string): ReturnType<typeof string> => string(description).max(1000);
+
+export const revisionSchema = object(
+  {
+    commit: name("The hash of the commit."),
+    branch: name("The branch, also of a detached checkout. A pull request in CI is a branch such as `7/merge`.").optional(),
+    hasChanges: boolean("Whether the checkout differed from the commit, or a Compose file was not part of it."),
+    isPushed: boolean("Whether the branch of the remote `origin` had the commit.").optional(),
+    repository: name("The address of `origin`, without scheme and credentials.").optional(),
+  },
+  "The state of the Git checkout that was applied.",
+);
+export type Revision = Infer<typeof revisionSchema>;
+
+const consentSchema = enumOf(["downtime", "dataLoss", "removal", "openAccess", "otherFiles", "outdatedCheckout"]);
 export type Consent = Infer<typeof consentSchema>;
 
 export const objectionSchema = object(
@@ -34,6 +50,7 @@ export const objectionSchema = object(
     id: string("The ID of the app, pod or group."),
     text: string("The harm and the ways to proceed, in English."),
     consent: consentSchema.describe("The value of `accept` that overrides the objection. Absent if none does.").optional(),
+    revision: revisionSchema.describe("For `outdatedCheckout`, the deployed commit.").optional(),
   },
   "A harm that a change would cause.",
 ).named("Objection");
@@ -47,8 +64,6 @@ export const enforcement = {
     "The hashes of uploaded files, and of a blob with only their index, which is enough for a plan.",
   ).optional(),
 };
-
-const name = (description: string): ReturnType<typeof string> => string(description).max(1000);
 
 const serviceInputSchema = object(
   {
@@ -64,16 +79,21 @@ const serviceInputSchema = object(
 );
 export type ServiceInput = Infer<typeof serviceInputSchema>;
 
-export const revisionSchema = object(
+const paths = (description: string) =>
+  array(name("A path from the project directory, or `-` for standard input and any file outside the checkout."), description).max(
+    1000,
+  );
+
+export const projectSourcesSchema = object(
   {
-    commit: name("The hash of the commit."),
-    branch: name("The branch, also of a detached checkout. A pull request in CI is a branch such as `7/merge`.").optional(),
-    hasChanges: boolean("Whether the checkout differed from the commit, or a Compose file was not part of it."),
-    isPushed: boolean("Whether the branch of the remote `origin` had the commit.").optional(),
-    repository: name("The address of `origin`, without scheme and credentials.").optional(),
+    directory: name("The path of the project directory in the checkout."),
+    files: paths("The Compose files, in order."),
+    profiles: array(name("A name."), "The active profiles, sorted.").max(1000),
+    envFiles: paths("The env files that replace `.env`."),
   },
-  "The state of the Git checkout that was applied.",
-);
+  "The files and profiles with which a project is released.",
+).named("ProjectSources");
+export type ProjectSources = Infer<typeof projectSourcesSchema>;
 
 export const projectOriginSchema = object(
   {
@@ -81,7 +101,10 @@ export const projectOriginSchema = object(
     checkout: array(name("An opaque ID."), "The IDs of the project's directory. Directories that share one are the same.").max(4),
     repository: name("An opaque ID that all clones of the project's directory share.").optional(),
     revision: revisionSchema.optional(),
-    history: array(name("A hash."), "The latest commits that `revision` contains.").max(1000).optional(),
+    history: array(name("A hash."), "Commits whose changes `revision` contains. The deployed commit must be among them.")
+      .max(1000)
+      .optional(),
+    sources: projectSourcesSchema.optional(),
     differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
       .max(1000)
       .optional(),
@@ -94,7 +117,7 @@ export const projectOriginSchema = object(
       .min(0)
       .max(366 * 86_400)
       .optional(),
-    files: array(name("A relative path."), "The Compose files.").max(1000),
+    files: array(name("A relative path."), "The Compose files, by their standard names.").max(1000),
     fixedVolumes: array(name("A name."), "The volumes with `name`, which Docker shares between projects.").max(5000),
     services: record(
       object(

@@ -255,7 +255,7 @@ export const planSchema = object(
         },
         "A current release.",
       ),
-      "The releases of other users that the change undoes, because it has the commit of an earlier release, but not theirs.",
+      "The releases that the objections `outdatedCheckout` are about.",
     ).optional(),
     stuckServices: array(
       string(),

@@ -1,5 +1,6 @@
 /** Compose projects and their variables. Apache Marathon has neither. */
 import { timestamp } from "./definition-parts.ts";
+import { projectSourcesSchema, revisionSchema } from "./objections.ts";
 import { releaseSchema } from "./releases.ts";
 import { array, boolean, type Infer, object, record, string, unknown } from "./schema.ts";
 
@@ -31,6 +32,8 @@ const projectRecordSchema = object(
   {
     id: string("The ID of the project's group."),
     services: array(string(), "The IDs of its services."),
+    sources: projectSourcesSchema.optional(),
+    revision: revisionSchema.describe("The commit that was last applied, or that a rollback has returned to.").optional(),
     protection: protectionSchema.optional(),
   },
   "What Marathon stores about a project.",

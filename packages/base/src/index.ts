@@ -3,6 +3,7 @@ export * from "./before-kill.ts";
 export * from "./bytes.ts";
 export * from "./canonical-text.ts";
 export * from "./cluster-network.ts";
+export * from "./compose-file-spellings.ts";
 export * from "./container.ts";
 export * from "./core.ts";
 export * from "./decode-text.ts";

@@ -7,7 +7,7 @@ import type { Task } from "./cluster/task.ts";
 import { programWith } from "./commands.ts";
 import { targetOf } from "./logs/find-tasks.ts";
 import { tasksForName } from "./logs/tasks-for-name.ts";
-import { serviceId } from "./service-id.ts";
+import { idOrExit, serviceId } from "./service-id.ts";
 
 const compose = "services: { db: { image: 'a:${UNSET_TAG:?}' }, My_Tool: { image: a, profiles: [x] }, shop: { image: a } }";
 const whoami = "/v2/cluster/whoami";
@@ -47,7 +47,8 @@ test.each<[string, object, string]>([
   ["db", { "/v2/groups/db": { id: "/db" } }, expect.stringContaining("Specify /shop/db or /db")],
   ["shop", { "/v2/groups/shop": { id: "/shop" } }, "shop"],
   ["/db", { [whoami]: 502 }, "/db"],
-  ["other", { [whoami]: 502 }, "other"],
+  ["other", { "/v2/projects/shop": { services: ["/shop/db"] } }, "other"],
+  ["worker", { "/v2/projects/shop": { services: ["/shop/worker"] } }, "/shop/worker"],
 ])("%s with %j is %s", async (name, responses, expected) => {
   expect(await serviceId(name, await setUp(responses), "group").catch(({ message }: Error) => message)).toEqual(expected);
 });
@@ -60,6 +61,13 @@ test.each([
   ["services: { web: [", "db"],
 ])("with the file %j, db is %s", async (text, expected) => {
   expect(await serviceId("db", await setUp({ [whoami]: 502 }, text)).catch(({ message }: Error) => message)).toEqual(expected);
+});
+
+test.each([compose, ""])("COMPOSE_PROJECT_NAME selects the project with the file %j", async (text) => {
+  const marathon = await setUp({ "/v2/apps/db": { app: { id: "/db" } }, "/v2/projects/pr-7": { services: ["/pr-7/db"] } }, text);
+  vi.stubEnv("COMPOSE_PROJECT_NAME", "pr_7");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect([await idOrExit(undefined, { marathon }, "app"), await serviceId("db", marathon)]).toEqual(["/pr-7", "/pr-7/db"]);
 });
 
 test.each<[string, string[], unknown]>([

@@ -9,7 +9,7 @@ export async function serviceId(name: string, marathon: string, accepted: Accept
   if (!/^\w[\w.-]*$/.test(name)) return name;
   const file = nearestBaseFile();
   // Outside a project, a command neither loads the Compose reader nor sends further requests.
-  if (file === undefined && !mayListFiles()) return name;
+  if (file === undefined && !maySelectProject()) return name;
   return (await import("./compose/resolve-service.ts")).resolveService(name, marathon, accepted, file);
 }
 
@@ -30,7 +30,7 @@ export async function idOrExit(
 }
 
 export function isInProject(): boolean {
-  return nearestBaseFile() !== undefined || mayListFiles();
+  return nearestBaseFile() !== undefined || maySelectProject();
 }
 
 function nearestBaseFile(directory = workingDirectory()): string | undefined {
@@ -46,10 +46,10 @@ function workingDirectory(): string {
   }
 }
 
-function mayListFiles(): boolean {
-  if (process.env["COMPOSE_FILE"] || process.env["COMPOSE_ENV_FILES"]) return true;
+function maySelectProject(): boolean {
+  if (process.env["COMPOSE_FILE"] || process.env["COMPOSE_ENV_FILES"] || process.env["COMPOSE_PROJECT_NAME"]) return true;
   try {
-    return statSync(".env").isFile() && readFileSync(".env").includes("COMPOSE_FILE");
+    return statSync(".env").isFile() && /COMPOSE_(FILE|PROJECT_NAME)/.test(readFileSync(".env", "utf8"));
   } catch {
     return false;
   }

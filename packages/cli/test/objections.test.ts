@@ -238,8 +238,8 @@ describe("other files", () => {
   test("of the same directory leave each other's services running", async () => {
     const { c, run, printed } = await setUp();
     await run(services("web", "old"));
-    await run(services("metrics"), { file: "a/shop/compose.monitoring.yaml" });
-    await run(services("web"), { file: "a/shop/docker-compose.yml" });
+    await run(services("metrics"), { file: "a/shop/compose.monitoring.yaml", acceptOtherFiles: true });
+    await run(services("web"), { file: "a/shop/docker-compose.yml", acceptOtherFiles: true });
     expect([...c.marathon.state.root.apps.keys()].sort()).toEqual(["/shop/metrics", "/shop/web"]);
     expect(printed.join("")).toContain("/shop/web is from another Compose file");
     await run(services("web"), { removeOrphans: true });
@@ -302,31 +302,6 @@ describe("other files", () => {
     await run({ ...services("web"), "x-mesolite": { id: "/shop/live" } });
     expect(await run(services("web"))).toContain("/shop/live/web, which is not from this");
   });
-});
-
-test("the plan of a checkout with a commit of its own names the colleague's release that it lacks", async () => {
-  const { c, root, run, write, options, printed } = await setUp();
-  const git = (directory: string, words: string) =>
-    execFileSync("git", `-C ${join(root, directory)} -c user.name=test -c user.email=test@example.com ${words}`.split(" "));
-  async function release(principal: string, directory: string, image: string) {
-    git(directory, `commit -q --allow-empty -m ${image}`);
-    c.principal = principal;
-    await run({ name: "shop", services: { web: { image } } }, { file: `${directory}/compose.yaml` });
-  }
-  async function planOfAnn() {
-    c.principal = "ann";
-    printed.length = 0;
-    await plan([write("ann/compose.yaml", JSON.stringify({ name: "shop", ...services("web") }))], options);
-    return printed.join("");
-  }
-  git(".", "init -q -b main ann");
-  await release("ann", "ann", "web:1");
-  git(".", "clone -q ann bob");
-  await release("bob", "bob", "web:2");
-  git("ann", "commit -q --allow-empty -m note");
-  expect(await planOfAnn()).toContain("OUTDATED CHECKOUT: this undoes release 2 of /shop");
-  git("ann", "pull -q --no-rebase --no-edit ../bob main");
-  expect(await planOfAnn()).not.toContain("OUTDATED");
 });
 
 describe("variables", () => {

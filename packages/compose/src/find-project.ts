@@ -11,6 +11,8 @@ export interface FoundFiles {
   readonly files: readonly string[];
   /** Files with a default name that has a lower precedence. */
   readonly unread: readonly string[];
+  /** Whether `COMPOSE_FILE` names the files. */
+  readonly isListed?: true;
 }
 
 interface Search extends VariableSources {
@@ -25,7 +27,7 @@ export function findProject(start: string, search: Search): Result<FoundFiles> {
   if (!variables) return err(problems.sorted().map(problemLine).join("\n"));
   const listed = variables("COMPOSE_FILE")?.split(variables("COMPOSE_PATH_SEPARATOR") || delimiter) ?? [];
   const files = [...new Set(listed)].filter((file) => file !== "").map((file) => (isAbsolute(file) ? file : join(start, file)));
-  if (files.length > 0) return ok({ files, unread: [] });
+  if (files.length > 0) return ok({ files, unread: [], isListed: true });
   for (let directory = start; ; directory = join(directory, "..")) {
     const found = defaultFilesIn(directory, search.readFile);
     const absolute = resolve(search.workingDirectory, directory);

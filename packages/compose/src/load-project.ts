@@ -63,6 +63,8 @@ export interface ComposeInput extends VariableSources, MountInput {
   readonly stored?: ReadonlyMap<string, string> | undefined;
   /** Overrides `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
+  /** The profiles if neither `profiles` nor `COMPOSE_PROFILES` selects any. */
+  readonly defaultProfiles?: readonly string[] | undefined;
   /** Without it, the result is that for a new project whose images have no volumes. */
   readonly cluster?: ClusterState | undefined;
   /** Without it, the services use Docker's bridge and host ports. */
@@ -74,6 +76,8 @@ export interface Project extends MountInput {
   readonly id: string;
   /** The prefix of the container names in Compose. */
   readonly name: string;
+  /** The value of the option or of `COMPOSE_PROJECT_NAME`. */
+  readonly selected: string | undefined;
   readonly namedBy: ProjectOrigin["namedBy"];
   /** Whether the ID does not depend on the caller's team. */
   readonly hasExplicitId: boolean;
@@ -81,6 +85,7 @@ export interface Project extends MountInput {
   readonly directory: string;
   readonly workingDirectory: string;
   readonly root: Node;
+  readonly profiles: ReadonlySet<string>;
   /** The services of the active profiles. */
   readonly services: ReadonlyMap<string, Node>;
   readonly variables: Variables;
@@ -131,7 +136,8 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
   if (/^\.*$/.test(segment))
     throw new InvalidValue(nameNode ?? start, 'the project needs a name with a Latin letter or a digit; set "name"');
   const id = posix.join("/", input.parentGroup ?? posix.dirname(explicitId ?? "/"), segment);
-  const profiles = new Set(input.profiles ?? (variables("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim()));
+  const listed = (variables("COMPOSE_PROFILES") || undefined)?.split(",").map((profile) => profile.trim());
+  const profiles = new Set(input.profiles ?? listed ?? input.defaultProfiles);
   const services = new Map(
     entriesOf(field(root, "services")).filter(([, service]) => {
       const own = itemsOf(field(service, "profiles")).map(textOf);
@@ -153,11 +159,13 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
   return {
     id,
     name: stableName,
+    selected,
     namedBy,
     hasExplicitId: explicitId !== undefined,
     directory,
     workingDirectory,
     root,
+    profiles,
     services,
     variables,
     stored: input.stored,

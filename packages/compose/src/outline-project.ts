@@ -7,6 +7,8 @@ import { problemLine, Problems } from "./problems.ts";
 export interface ProjectOutline {
   readonly id: string;
   readonly hasExplicitId: boolean;
+  /** The value of the option or of `COMPOSE_PROJECT_NAME`. */
+  readonly selected: string | undefined;
   /** Whether a required variable is missing, or the files have another error. */
   readonly hasErrors: boolean;
   /** The apps of all profiles, by the name of the service and by the last segment of the ID. */
@@ -22,7 +24,7 @@ export function outlineProject(input: ComposeInput): Result<ProjectOutline> {
   const errors = problems.sorted().filter(({ severity }) => severity === "error");
   if (!project || errors.some(({ path }) => /^(name|include|x-mesolite\.id)\b/.test(path)))
     return err(errors.slice(0, 1).map(problemLine).join());
-  const { id, root, services, directory, workingDirectory } = project;
+  const { id, hasExplicitId, selected, services, directory, workingDirectory } = project;
   const appIds = new Map<string, string>();
   for (const name of services.keys())
     for (const key of [name, appSegmentOf(name)]) appIds.set(key, `${id}/${appSegmentOf(name)}`);
@@ -40,6 +42,7 @@ export function outlineProject(input: ComposeInput): Result<ProjectOutline> {
     appIds,
     isRawEnvFile,
     hasErrors: errors.length > 0,
-    hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
+    hasExplicitId,
+    selected,
   });
 }

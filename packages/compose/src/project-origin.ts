@@ -1,6 +1,7 @@
 /** Tells Marathon which files, variables and env files each service comes from. It never includes a value. */
 import { relative, resolve } from "node:path";
 import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
+import { composeFileSpellings } from "@mesolite/base";
 import { appSegmentOf, type ComposeInput, type Project } from "./load-project.ts";
 import { entriesOf, field, itemsOf, optionalField, pairsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -11,6 +12,7 @@ import type { ProjectSecret } from "./service-mounts.ts";
 /** The caller identifies the directory, which needs the file system. */
 export interface FileOrigin extends Omit<ProjectOrigin, "checkout" | "repository"> {
   readonly directory: string;
+  readonly profiles: readonly string[];
 }
 
 const parameters = "/container/docker/parameters";
@@ -28,7 +30,7 @@ const fieldsOfKeys: Readonly<Record<string, readonly string[]>> = {
 
 export function originOf(project: Project, input: ComposeInput, secrets: readonly ProjectSecret[]): FileOrigin {
   const { id, root, directory, namedBy } = project;
-  const nameOf = (file: string): string => pathInProject(file, project).replace(/^(docker-)?(compose\b.*)\.ya?ml$/, "$2.yaml");
+  const nameOf = (file: string): string => composeFileSpellings(pathInProject(file, project))[0];
   const files = input.files.map(({ file }) => nameOf(file));
   const services = [...project.services].map(([name, node]) => {
     // An included service leaves with its `include`.
@@ -40,6 +42,7 @@ export function originOf(project: Project, input: ComposeInput, secrets: readonl
   const definedSecrets = secrets.flatMap(({ name, isDefined }) => (isDefined ? name : []));
   return {
     directory,
+    profiles: [...project.profiles],
     namedBy,
     files,
     fixedVolumes,

@@ -53,30 +53,29 @@ it("the record of a project follows its services on every route, and survives a 
   expect(get(c, "projects")).toEqual([]);
 });
 
-it("a release records its commit", () => {
+it("a release records its commit, from which a project of release 0.5.0 gets its own", () => {
   const revision = { commit: "abc", branch: "main", hasChanges: true };
-  expect(get(applied("shop", { revision }), "projects")).toMatchObject([{ release: { revision } }]);
+  const c = applied("shop", { revision });
+  expect(get(c, "projects")).toMatchObject([{ revision, release: { revision } }]);
+  c.store.delete("projects/shop");
+  c.restart();
+  expect(get(c, "projects")).toMatchObject([{ revision }]);
 });
 
-it("the plan of an outdated commit names the newer release of a colleague", () => {
+it("an outdated commit is refused for its author too, however many releases have followed", () => {
   const c = cluster(3);
-  const send = (principal, commit, query = "") => {
-    const body = releaseOf("shop", { revision: { commit, hasChanges: false } });
+  const send = (commit, history, query = "") => {
+    const body = releaseOf("shop", { revision: { commit, hasChanges: false }, history });
     body.definitions[0].apps[1].cmd = commit;
-    c.principal = principal;
-    const { json } = c.http("POST", `/v2/releases${query}`, body);
+    const { status, json } = c.http("POST", `/v2/releases?enforce=true${query}`, body);
     c.advance(60_000);
-    return json.undoneReleases;
+    return status === 200 ? "accepted" : json.objections;
   };
-  send("bob", "old");
-  send("ann", "new");
-  expect(send("bob", "old", "?dryRun=true")).toEqual([{ id: "/shop", number: 2, principal: "ann", commit: "new" }]);
-  for (const [principal, commit] of [
-    ["ann", "old"],
-    ["bob", "new"],
-    ["bob", "newer"],
-  ])
-    expect(send(principal, commit, "?dryRun=true")).toBeUndefined();
+  for (let i = 1; i <= 12; i++) expect(send(`c${i}`, [`c${i - 1}`])).toBe("accepted");
+  expect(send("c1", ["c0"])).toMatchObject([{ code: "outdatedCheckout", id: "/shop", revision: { commit: "c12" } }]);
+  const plan = c.http("POST", "/v2/releases?dryRun=true", releaseOf("shop", {})).json;
+  expect(plan.undoneReleases).toMatchObject([{ id: "/shop", number: 12, commit: "c12" }]);
+  expect(send("c1", ["c0"], "&accept=outdatedCheckout")).toBe("accepted");
 });
 
 describe("removing a project with its volumes", () => {

@@ -19,7 +19,9 @@ export function addApplyCommand(program: Command): void {
       'remove the project with its volumes and secrets after this time, such as 3d, or "never"',
       secondsOf,
     )
-    .option("-y, --yes", "upload large files, or apply an outdated checkout, without asking")
+    .option("-y, --yes", "upload large files without asking")
+    .option("--accept-other-files", "release a project with other Compose files, profiles or env files, and record those")
+    .option("--accept-outdated-checkout", "proceed even if the checkout lacks the commit that is deployed")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
   addAddresses(addWaitOptions(addProjectOptions(addImageOptions(addOrphansOption(addConsentOptions(command))))))
     .addHelpText(

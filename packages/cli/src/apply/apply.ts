@@ -8,7 +8,7 @@ import { checkPlacedUploads, uploadFiles } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
 import { unreleasedSecretLines } from "../plan/secret-lines.ts";
-import { requireConfirmation, type ConfirmOptions } from "../terminal/confirm.ts";
+import type { ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { consentsOf, objectionLines } from "../plan/objections.ts";
@@ -214,7 +214,5 @@ async function printPlans(
     if (changed.length + secrets.length > 0) await print(`${planReport({ ...forecast, deployments: [] }, { isBrief })}\n`);
   }
   if (objections.length > 0) throw new CommandError([...errors, ...objections, "Nothing was changed."].join("\n"));
-  if (requests.some(({ forecast }) => forecast.undoneReleases))
-    await requireConfirmation("Apply the outdated checkout?", "Nothing was changed.", options);
   return requests;
 }

@@ -1,6 +1,6 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { posix } from "node:path";
-import { foreignFormatLines } from "@mesolite/api";
+import { foreignFormatLines, type Objection } from "@mesolite/api";
 import { labelOf } from "@mesolite/base";
 import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
 import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
@@ -18,6 +18,8 @@ export interface Definition {
   readonly file: string;
   /** The definition as JSON. */
   readonly text: string;
+  /** For a release: returns the text with the facts that answer these objections and all earlier ones. */
+  readonly textWith?: (objections: readonly Objection[]) => string;
   /** Undefined if the text has no ID or is not valid JSON. Marathon then reports the error. */
   readonly route: Route | undefined;
   /** Present if the definition is the group of a Compose project. */
@@ -30,7 +32,7 @@ export interface Definition {
 
 /** Help text for the file argument of commands that take definitions. */
 export const filesHelp =
-  "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input. The default is the Compose project of the current directory";
+  "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input. The default is the Compose project of the current directory, with the files that it was released with";
 
 /** @throws CommandError if there are no definitions or one cannot be read. Nothing has been sent at that point. */
 export async function readDefinitions(

@@ -1,5 +1,5 @@
 /** Finds the Compose projects and definitions for a command that names a directory, or nothing. */
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { decodeText } from "@mesolite/base";
 import { defaultFilesIn, findProject } from "@mesolite/compose";
 import { parseAllDocuments } from "yaml";
@@ -10,7 +10,7 @@ import type { ProjectOptions } from "./project-options.ts";
 import type { ProjectFiles } from "./read-compose.ts";
 import { readFile, variableSourcesOf } from "./variable-sources.ts";
 
-/** @throws CommandError */
+/** Without Compose files, returns an empty one, because the project may have recorded files with other names. @throws CommandError */
 export function currentProject(options: ProjectOptions): ProjectFiles {
   const { projectDirectory = "." } = options;
   if (!isDirectoryPath(projectDirectory)) throw new CommandError(`--project-directory: ${projectDirectory} is not a directory`);
@@ -24,13 +24,10 @@ function projectIn(directory: string, options: ProjectOptions, isNamed: boolean)
   const found = findProject(directory, { ...sources, environment, workingDirectory: process.cwd(), searchesParents: !isNamed });
   if (!found.ok) throw new CommandError(found.error);
   const [first, ...rest] = found.value.files.map((file) => ({ file, text: textOf(file) }));
-  if (!first)
-    throw new CommandError(
-      `There is no Compose file in ${resolve(directory)} or its parent directories. Specify a file or directory, or - to read standard input.`,
-    );
+  if (!first) return { files: [{ file: join(directory, "compose.yaml"), text: "" }], defaultFiles: "none" };
   for (const file of found.value.unread)
     writeErr(`${file} is not read, because the project is ${found.value.files.join(" + ")}\n`);
-  return { files: [first, ...rest], searchDirectory: directory };
+  return { files: [first, ...rest], searchDirectory: directory, defaultFiles: found.value.isListed ? undefined : "found" };
 }
 
 interface Contents {

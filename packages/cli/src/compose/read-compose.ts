@@ -17,7 +17,10 @@ import { readFile, variableSourcesOf } from "./variable-sources.ts";
 /** The most errors, and the most warnings, that are printed. */
 const maxProblems = 200;
 
-export type ProjectFiles = Pick<ComposeInput, "files" | "searchDirectory">;
+export interface ProjectFiles extends Pick<ComposeInput, "files" | "searchDirectory"> {
+  /** The result of the search for the default names. Absent if the command or a variable names the files. */
+  readonly defaultFiles?: "found" | "none" | undefined;
+}
 
 /** With `undecided`, `fitToCluster` converts the project again and prints the warnings, which depend on the network. */
 export type NetworkTarget = "cluster" | "bridge" | "undecided";
@@ -36,12 +39,18 @@ export async function readCompose(
 ): Promise<readonly NamedProject[]> {
   const projects: NamedProject[] = [];
   for (const found of all) {
-    const [file, local] = [found.files.map((one) => one.file).join(" + "), inputOf(found, options, target)];
+    const local = inputOf(found, options, target);
+    const read = (input: ComposeInput): ConvertedProject => {
+      if (found.defaultFiles !== "none" || input.files !== local.files) return convert(input, target);
+      throw new CommandError(
+        `There is no Compose file in ${resolve(dirname(local.files[0].file))} or its parent directories. Specify a file or directory, or - to read standard input.`,
+      );
+    };
     const input =
       options.marathon === undefined
         ? local
-        : await (await import("./with-stored.ts")).withStored(file, local, options.marathon, () => convert(local, target));
-    const project = convert(input, target);
+        : await (await import("./with-stored.ts")).withStored(local, found.defaultFiles, options.marathon, () => read(local));
+    const [file, project] = [input.files.map((one) => one.file).join(" + "), read(input)];
     const other = projects.find((one) => one.project.group.id === project.group.id);
     if (other)
       throw new CommandError(
@@ -65,6 +74,7 @@ export function groupedByProject(
   { projectName, projectDirectory }: ProjectOptions,
 ): readonly ProjectFiles[] {
   const projects = [...found];
+  const isOneProject = Boolean(projectName || process.env["COMPOSE_PROJECT_NAME"] || projectDirectory);
   const directoryOf = ({ file }: ComposeFile): string => resolve(dirname(file));
   for (const next of files) {
     const isNamed = names.includes(next.file);
@@ -74,9 +84,9 @@ export function groupedByProject(
         `${beside.files[0].file} and ${next.file} are both Compose files. Name the files to use, with the base file first`,
       );
     // The files of */compose.yaml are separate projects, unless an option shows that the command is about one project.
-    const isBase = /^(docker-)?compose\.ya?ml$/.test(basename(next.file)) && (projectName ?? projectDirectory) === undefined;
+    const isBase = /^(docker-)?compose\.ya?ml$/.test(basename(next.file)) && !isOneProject;
     const base = beside ?? (isNamed && !isBase ? projects.at(-1) : undefined);
-    if (base) projects[projects.indexOf(base)] = { ...base, files: [...base.files, next] };
+    if (base) projects[projects.indexOf(base)] = { ...base, files: [...base.files, next], defaultFiles: undefined };
     else projects.push({ files: [next] });
   }
   for (const project of projects.slice(found.length)) reportUnreadOverride(project.files);
@@ -87,12 +97,13 @@ function reportUnreadOverride(files: ComposeInput["files"]): void {
   const [base, override] = defaultFilesIn(dirname(files[0].file), readFile).files;
   const isRead = (path: string): boolean => files.some(({ file }) => resolve(file) === resolve(path));
   if (base !== undefined && override !== undefined && isRead(base) && !isRead(override))
-    writeErr(`${override} is not read, because the command names its files. To use it, name it too, or name no file\n`);
+    writeErr(`${override} is not read, because the command names its files. To use it, name it too\n`);
 }
 
-function inputOf(found: ProjectFiles, options: ProjectOptions, target: NetworkTarget): ComposeInput {
+function inputOf({ files, searchDirectory }: ProjectFiles, options: ProjectOptions, target: NetworkTarget): ComposeInput {
   return {
-    ...found,
+    files,
+    searchDirectory,
     ...variableSourcesOf(options),
     workingDirectory: process.cwd(),
     projectDirectory: options.projectDirectory,

@@ -1,7 +1,8 @@
 import { posix } from "node:path";
+import type { Project } from "@mesolite/api";
 import { jobIdOfApp } from "@mesolite/api/job-id";
 import { err, ok, type Result } from "@mesolite/base";
-import { appSegmentOf, findProject, idSegmentOf, outlineProject, type ProjectOutline } from "@mesolite/compose";
+import { appSegmentOf, findProject, outlineProject, type ProjectOutline } from "@mesolite/compose";
 import { textOf } from "../apply/definition-files.ts";
 import { isAppOrJob } from "../change/find-app.ts";
 import { ifAvailable, marathonAt } from "../cluster/request.ts";
@@ -9,6 +10,7 @@ import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { textOrNothing } from "./find-files.ts";
 import { parentGroupsOf } from "./in-team-group.ts";
+import { withRecordedSources } from "./recorded-sources.ts";
 import { variableSourcesOf } from "./variable-sources.ts";
 
 /** The kinds of object that an argument can name. A command that accepts a volume also accepts a group, and either accepts an app. */
@@ -29,8 +31,8 @@ export async function resolveService(name: string, marathon: string, accepted: A
     );
   }
   const project = outline.value;
-  const appId = project?.appIds.get(name);
-  if (!project || appId === undefined) return name;
+  if (!project) return name;
+  const appId = project.appIds.get(name) ?? `${project.id}/${appSegmentOf(name)}`;
   const [{ parents, copies }, exact] = await Promise.all([
     project.hasExplicitId
       ? { parents: ["/"], copies: [] }
@@ -38,17 +40,24 @@ export async function resolveService(name: string, marathon: string, accepted: A
     exactKindOf(name, marathon, accepted),
   ]);
   const appIds = (copies.length > 0 ? copies : parents).map((parent) => posix.join(parent, appId));
+  // The recorded files of the project can have more services than the default ones.
+  if (!project.appIds.has(name) && !(await isDeployed(appIds, marathon))) return name;
   const ids = accepted === "job" ? appIds.map((id) => jobIdOfApp(id)) : appIds;
   const choices = ids.join(" or ");
   if (exact === "group" && !appIds.some((id) => id.startsWith(`/${name}/`)))
     throw new CommandError(`${name} is both a service of this project and another group. Specify ${choices} or /${name}`);
-  if (exact) {
+  if (exact && !(exact === "app or job" && project.selected !== undefined)) {
     writeErr(`Using the top-level ${exact} ${name}. For the service of this project, specify ${choices}\n`);
     return name;
   }
   if (copies.length > 0 || ids.length > 1)
     throw new CommandError(`The team of this project is not certain, so ${name} needs its full ID. Specify ${choices}`);
   return choices;
+}
+
+async function isDeployed(appIds: readonly string[], marathon: string): Promise<boolean> {
+  const records = await Promise.all(appIds.map((id) => ifAvailable(marathonAt(marathon).projects.get(posix.dirname(id)))));
+  return records.some((record) => record?.services.some((id) => appIds.includes(id)));
 }
 
 /**
@@ -66,12 +75,12 @@ export async function resolveProject({
   if (projectName?.includes("/")) return posix.resolve("/", projectName);
   const outline = currentOutline(projectName);
   if (!outline.ok) throw new CommandError(`${outline.error}\nThe project cannot be read. Correct it, or name it by its ID`);
-  const { id = projectName && `/${idSegmentOf(projectName)}`, appIds, hasExplicitId } = outline.value ?? {};
-  if (!id || id === "/") throw new CommandError("This directory has no Compose project. Change to one, or name it with -p");
+  if (!outline.value) throw new CommandError("This directory has no Compose project. Change to one, or name it with -p");
+  const { id, appIds, hasExplicitId, selected } = outline.value;
   const { parents, copies } = hasExplicitId
     ? { parents: ["/"], copies: [] }
-    : await parentGroupsOf(id, new Set(appIds?.values()), marathon);
-  const own = projectName?.endsWith("*") ? posix.join(posix.dirname(id), projectName.toLowerCase().replaceAll("_", "-")) : id;
+    : await parentGroupsOf(id, new Set(appIds.values()), marathon);
+  const own = selected?.endsWith("*") ? posix.join(posix.dirname(id), selected.toLowerCase().replaceAll("_", "-")) : id;
   const choices = (copies.length > 0 ? copies : parents).map((parent) => posix.join(parent, own)).join(" or ");
   if (copies.length > 0 || parents.length > 1)
     throw new CommandError(`The team of this project is not certain. Add -p ${choices}`);
@@ -93,13 +102,22 @@ async function exactKindOf(name: string, marathon: string, accepted: Accepted): 
   return accepted !== "app" && (await ifAvailable(groups.get(id)))?.id === id ? "group" : undefined;
 }
 
-export function currentOutline(projectName?: string): Result<ProjectOutline | undefined> {
+/** @param record selects the files instead of their default names */
+export function currentOutline(projectName?: string, record?: Project): Result<ProjectOutline | undefined> {
   try {
     const sources = { ...variableSourcesOf({}), workingDirectory: process.cwd() };
     const found = findProject(".", { ...sources, searchesParents: true });
     if (!found.ok) return found;
     const [first, ...rest] = found.value.files.map((file) => ({ file, text: textOf(file) }));
-    return first ? outlineProject({ ...sources, files: [first, ...rest], searchDirectory: ".", projectName }) : ok(undefined);
+    const files = [first ?? { file: "compose.yaml", text: "" }, ...rest] as const;
+    const local = { ...sources, files, searchDirectory: ".", projectName };
+    const input =
+      record?.sources && !found.value.isListed
+        ? withRecordedSources(local, first ? "found" : "none", record.id, { ...record.sources, envFiles: [] })
+        : local;
+    const outline = outlineProject(input);
+    // A selected name needs no files.
+    return first || record || (outline.ok && outline.value.selected !== undefined) ? outline : ok(undefined);
   } catch (error) {
     if (error instanceof CommandError) return err(error.message);
     throw error;

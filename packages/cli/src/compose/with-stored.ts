@@ -1,31 +1,41 @@
 import { posix } from "node:path";
+import type { Project } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
 import { type ComposeInput, outlineProject, type ProjectOutline } from "@mesolite/compose";
-import { marathonAt, optional } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError, inPlainWords } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { teamGroupOf } from "./in-team-group.ts";
 import { readBeforeGroupIsKnown, readGroup } from "./project-reads.ts";
+import type { ProjectFiles } from "./read-compose.ts";
+import { withRecordedSources } from "./recorded-sources.ts";
 
 /**
- * Adds what the cluster knows before a project can be converted: its team's group, and its variables.
+ * Adds what the cluster knows before a project can be converted: its team's group, its recorded files, and its variables.
  * @param checkFiles throws the errors of the files, which are also worth knowing without a cluster
  * @throws CommandError
  */
 export async function withStored(
-  file: string,
   input: ComposeInput,
+  defaultFiles: ProjectFiles["defaultFiles"],
   marathon: string,
   checkFiles: () => void,
 ): Promise<ComposeInput> {
   const outline = outlineProject(input);
   if (!outline.ok) return input;
   try {
-    return { ...input, ...(await lookUp(file, outline.value, input.parentGroup, marathon)) };
+    const file = input.files.map((one) => one.file).join(" + ");
+    const { id, sources, ...known } = await lookUp(file, outline.value, input.parentGroup, marathon);
+    const completed = { ...input, ...known };
+    if (!sources) return completed;
+    const recorded = withRecordedSources(completed, defaultFiles, id, sources);
+    // The recorded files can have another name for the project than the one that has selected it.
+    const again = outlineProject(recorded);
+    return again.ok && again.value.id !== id ? { ...recorded, projectName: id, parentGroup: undefined } : recorded;
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     // A variable that seems to be missing may be a stored one.
-    if (outline.value.hasErrors) writeErr(`${error.message}\n`);
+    if (outline.value.hasErrors || (defaultFiles === "none" && input.projectName)) writeErr(`${error.message}\n`);
     checkFiles();
     throw error;
   }
@@ -36,7 +46,7 @@ async function lookUp(
   outline: ProjectOutline,
   chosen: string | undefined,
   marathon: string,
-): Promise<Pick<ComposeInput, "parentGroup" | "stored">> {
+): Promise<Pick<ComposeInput, "parentGroup" | "stored"> & Pick<Project, "id" | "sources">> {
   readBeforeGroupIsKnown(outline.id, marathon);
   const team = outline.hasExplicitId || chosen !== undefined ? undefined : await teamGroupOf(file, outline, marathon);
   const id = posix.join(team ?? "/", outline.id);
@@ -48,9 +58,15 @@ async function lookUp(
     writeErr(`${file}: no stored variable is used, because ${inPlainWords(error.message)}\n`);
     return undefined;
   };
-  const { variables = [], mayChange } = (await optional(request.catch(unlessDenied))) ?? {};
+  const [list, record] = await Promise.all([
+    optional(request.catch(unlessDenied)),
+    ifAvailable(marathonAt(marathon).projects.get(id)),
+  ]);
+  const { variables = [], mayChange } = list ?? {};
   if (variables.length > 0 && !mayChange) writeErr(`${file}: only a deployer of the project can read its stored variables\n`);
   return {
+    id,
+    sources: record?.sources,
     parentGroup: team ?? chosen,
     stored: new Map(variables.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]]))),
   };

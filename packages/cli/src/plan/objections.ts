@@ -8,13 +8,22 @@ export interface ConsentOptions {
   readonly force?: boolean | undefined;
   readonly acceptDataLoss?: boolean | undefined;
   readonly acceptOpenAccess?: boolean | undefined;
+  readonly acceptOtherFiles?: boolean | undefined;
+  readonly acceptOutdatedCheckout?: boolean | undefined;
   readonly removeOrphans?: boolean | undefined;
 }
 
 type Reviewed = Pick<Plan, "objections">;
 
-export function consentsOf({ force, acceptDataLoss, acceptOpenAccess, removeOrphans }: ConsentOptions): readonly Consent[] {
-  const given = { downtime: force, dataLoss: acceptDataLoss, removal: removeOrphans, openAccess: acceptOpenAccess };
+export function consentsOf(options: ConsentOptions): readonly Consent[] {
+  const given: Record<Consent, boolean | undefined> = {
+    downtime: options.force,
+    dataLoss: options.acceptDataLoss,
+    removal: options.removeOrphans,
+    openAccess: options.acceptOpenAccess,
+    otherFiles: options.acceptOtherFiles,
+    outdatedCheckout: options.acceptOutdatedCheckout,
+  };
   return (Object.keys(given) as Consent[]).filter((consent) => given[consent]);
 }
 

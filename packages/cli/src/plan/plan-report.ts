@@ -1,7 +1,6 @@
 import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { machineName, withMachineNames } from "@mesolite/client";
 import { joined } from "../explain/layout.ts";
-import { cleanText } from "../terminal/print.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { readableDifferences, summarized } from "./readable-differences.ts";
 import { keptVariableLines, secretLines, secretReasons } from "./secret-lines.ts";
@@ -27,14 +26,8 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
 }
 
 /** Describes what was deployed from elsewhere, and is not in these files. */
-export function originReport({ orphans = [], undoneReleases = [] }: Plan): string {
-  return [
-    ...orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`),
-    ...undoneReleases.map(
-      ({ id, number, principal, commit }) =>
-        `OUTDATED CHECKOUT: this undoes release ${number} of ${id}, which ${cleanText(`${principal} made from the commit ${commit.slice(0, 7)}`)}. Update the checkout to include it, and apply again\n`,
-    ),
-  ].join("");
+export function originReport({ orphans = [] }: Plan): string {
+  return orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`).join("");
 }
 
 function policyWarnings({ warningDetails = [] }: AppPlan): string[] {

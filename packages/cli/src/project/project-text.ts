@@ -12,11 +12,11 @@ export interface ProjectDetails extends Project {
 }
 
 export function projectTable(projects: readonly Project[], width: number): string {
-  const rows = projects.map(({ id, services, stopped, release, expiresAt, protection }) => [
+  const rows = projects.map(({ id, services, stopped, release, revision, expiresAt, protection }) => [
     id,
     `${services.length}${stopped.length > 0 ? " (stopped)" : ""}`,
     release ? `${release.number} ${release.outcome}` : "-",
-    release?.revision ? revisionText(release.revision) : "-",
+    revision ? revisionText(revision) : "-",
     protection ? "yes" : "no",
     expiresAt ? timeText(expiresAt) : "-",
   ]);
@@ -24,7 +24,8 @@ export function projectTable(projects: readonly Project[], width: number): strin
 }
 
 export function projectText(project: ProjectDetails): string {
-  const { id, services, stopped, release, hosts, volumes, variables, secrets, expiresAt, protection } = project;
+  const { id, services, stopped, release, revision, sources, hosts, volumes, variables, secrets, expiresAt, protection } =
+    project;
   const short = (name: string): string => (posix.dirname(name) === id ? posix.basename(name) : name);
   const list = (names: readonly string[]): string => [...new Set(names)].join(", ");
   const inUse = volumes.filter(({ state }) => state !== "deleting");
@@ -32,7 +33,12 @@ export function projectText(project: ProjectDetails): string {
     Project: id,
     Services: list(services.map((one) => short(one) + (stopped.includes(one) ? " (stopped)" : ""))) || "none",
     Release: release && releaseText(release),
-    Commit: release?.revision && revisionText(release.revision),
+    Repository: revision?.repository,
+    Commit: revision && revisionText(revision),
+    Directory: sources?.directory,
+    Files: sources?.files.join(" + "),
+    Profiles: sources?.profiles.join(", "),
+    "Env files": sources?.envFiles.join(" + "),
     Hosts: list(hosts),
     Volumes: list(inUse.map(({ name, appId, containerPath }) => (name ? short(name) : `${short(appId)}:${containerPath}`))),
     Variables: list(variables.map(({ name, owner }) => (owner === id ? name : `${name} (from ${owner})`))),

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { textOf } from "../apply/definition-files.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
-import { bestEffort, marathonAt, required } from "../cluster/request.ts";
+import { bestEffort, ifAvailable, marathonAt, required } from "../cluster/request.ts";
 import { currentOutline, resolveProject } from "../compose/resolve-service.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing, table } from "../terminal/listing.ts";
@@ -85,8 +85,8 @@ async function set(id: string, words: readonly string[], options: Options): Prom
   await store(id, { set: { [name]: value } }, options);
 }
 
-function importFile(id: string, [file = ".env"]: readonly string[], options: Options): Promise<void> {
-  const outline = currentOutline();
+async function importFile(id: string, [file = ".env"]: readonly string[], options: Options): Promise<void> {
+  const outline = currentOutline(undefined, await ifAvailable(marathonAt(options.marathon).projects.get(id)));
   const isRaw = options.raw ?? (outline.ok && outline.value?.isRawEnvFile(file) === true);
   const read = variablesOfFile(file, textOf(file), process.env, isRaw);
   if (!read.ok) throw new CommandError(`${read.error}\nNothing was stored`);

@@ -57,7 +57,7 @@ export async function convertPasted({ text, name, group }: api.PastedProject, ca
   const planned = ports.length > 0 ? await read<api.PortPlan>(call, "/v2/services::plan", { group: id, ports }) : undefined;
   const { apps, problems } = compose.withPlannedPorts(project, planned?.ports ?? []);
   const { secrets, generated } = releaseSecretsOf([project]);
-  const { directory: _, ...origin } = project.origin;
+  const { directory: _, profiles: _profiles, ...origin } = project.origin;
   const release = {
     definitions: [{ id, apps }],
     secrets: Object.fromEntries(secrets),

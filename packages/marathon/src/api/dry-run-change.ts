@@ -118,14 +118,18 @@ function* planResponse(
   const objections = [...additions.objections, ...(yield* outages(reviewed, plans, problemDetail))];
   const refusal = refusalOf(objections, query);
   const visibleGroups = groups.filter(({ id }) => canView(id));
+  const undone = objections.flatMap(({ id, revision }) => {
+    const { number, principal = "" } = (revision && now.state.releases.of(id).at(-1)) ?? {};
+    return revision && number !== undefined ? { id, number, principal, commit: revision.commit } : [];
+  });
   const head = JSON.stringify({
     steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => canView(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     ...additions,
-    undoneReleases: plans.length > 0 ? additions.undoneReleases : undefined,
     keptVariables: update.keptVariables.length > 0 ? update.keptVariables : undefined,
     objections,
+    undoneReleases: undone.length > 0 ? undone : undefined,
     excluded,
     problem: problemDetail?.problem,
     problemDetail,

@@ -12,7 +12,6 @@ import { err, ok, type Result } from "@mesolite/base";
 import { addedExpiries } from "../objections/added-expiry.ts";
 import { refusalOf } from "../objections/find-objections.ts";
 import { expiryRefusal, setExpiries } from "../releases/expire-project.ts";
-import { undoneReleases } from "../releases/undone-releases.ts";
 import { resetDelay } from "../scaling/launch-backoff.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../permissions/permissions.ts";
@@ -129,7 +128,6 @@ export const createRelease: Change = function* (now, _params, request) {
   const unwanted = now.isDryRun ? undefined : refusalOf(yield* addedExpiries({ state, projects }), request.query);
   if (unwanted) return refused(unwanted);
   const stuck = definitions.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
-  const undone = undoneReleases(state, projects, request.principal, viewOf(state, request));
   let orphans: readonly string[] = [];
   // An unchanged value needs the permission too, because the response would confirm a guess.
   for (const { name, value } of sent) {
@@ -153,7 +151,7 @@ export const createRelease: Change = function* (now, _params, request) {
       plans = yield* restartUsers(state, draft, visible, canView);
       if (visible.length > 0) scope = yield* scopeOf(draft);
     },
-    revisionOf: (id) => projects.get(id)?.revision,
+    originOf: (id) => projects.get(id),
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
   });
   const written = sent.flatMap(({ name, value, ...rest }) =>
@@ -170,7 +168,7 @@ export const createRelease: Change = function* (now, _params, request) {
     projects,
     preview: {
       secrets: written,
-      plan: { secrets: plans, orphans: listed(orphans), undoneReleases: undone, stuckServices: listed(stuck) },
+      plan: { secrets: plans, orphans: listed(orphans), stuckServices: listed(stuck) },
     },
     make: (turn) => {
       const response = make(turn);
@@ -216,6 +214,8 @@ export const rollBackRelease: Change = function* (now, [path = ""], request) {
   const update = rollBackGroup(now, target.value, request, flag(request.query, "force"));
   return yield* prepareWithResponse(update, (plan, turn) => {
     for (const appId of Object.keys(plan.change.apps)) resetDelay(turn, appId);
+    const { revision, sources } = target.value;
+    turn.state.projects.update(turn, id, { ...(revision && { revision }), ...(sources && { sources }) });
     return deploymentStarted(plan);
   });
 };

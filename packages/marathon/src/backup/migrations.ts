@@ -117,15 +117,19 @@ function readServiceLabels(store: Contents): readonly Put[] {
   );
 }
 
-/** A project was only a group whose apps had a label. */
+/** A project was only a group whose apps had a label. Its commit was that of its newest release. */
 function recordProjects(store: Contents): readonly Put[] {
   const apps = withServiceLabel(store, storeKeys.app("/")).flatMap((key) => read<App>(store, key) ?? []);
   const servicesById = byParent(apps.flatMap(({ id, compose }) => (compose ? id : [])).sort(), String);
   const recorded = new Map(records<StoredProject>(store, storeKeys.project("/")).map((project) => [project.id, project]));
+  const releases = records<ReleaseRecord>(store, "group-releases/").toSorted((a, b) => a.number - b.number);
+  const revisions = new Map(releases.map(({ groupId, revision }) => [groupId, revision]));
   return [...new Set([...servicesById.keys(), ...recorded.keys()])].flatMap((id) => {
-    const [key, project, services] = [storeKeys.project(id), recorded.get(id), servicesById.get(id)];
-    if (!services) return { key, value: undefined };
-    return isSameJson(services, project?.services) ? [] : putOf(key, { ...project, id, services });
+    const [key, project, services] = [storeKeys.project(id), recorded.get(id), servicesById.get(id) ?? []];
+    if (services.length === 0 && !project?.protection) return { key, value: undefined };
+    return isSameJson(services, project?.services)
+      ? []
+      : putOf(key, { ...(project ?? { revision: revisions.get(id) }), id, services });
   });
 }
 

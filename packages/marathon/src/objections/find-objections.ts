@@ -8,12 +8,15 @@ import { hiddenData } from "./hidden-data.ts";
 import { lostFiles } from "./lost-files.ts";
 import { openedAccess } from "./opened-access.ts";
 import { foreignMembers, servicesFromOtherFiles } from "./other-files.ts";
+import { otherSources, outdatedCheckouts } from "./other-sources.ts";
 import { renamedProjects } from "./renamed-project.ts";
 import type { Rule } from "./reviewed-change.ts";
 import { unsetVariables } from "./variables.ts";
 
 const rules: readonly Rule[] = [
-  // A missing variable or a wrong file often causes the other objections, so these come first.
+  // An old commit, a wrong file or a missing variable often causes the other objections, so these come first.
+  outdatedCheckouts,
+  otherSources,
   unsetVariables,
   foreignMembers,
   servicesFromOtherFiles,

@@ -14,9 +14,9 @@ import type { Turn } from "../turn.ts";
 /** Every CI job may have a new directory. */
 const maxIds = 40;
 
-/** Returns what a release records about its project. @param _project the record before the release */
-function recordedBy(_origin: ProjectOrigin, _project: StoredProject | undefined): ProjectSettings {
-  return {};
+/** Returns what a release records about its project. @param project the record before the release */
+function recordedBy({ sources, revision }: ProjectOrigin, project: StoredProject | undefined): ProjectSettings {
+  return { sources: sources ?? project?.sources, revision };
 }
 
 /** Prepares to record a release's projects and the files of their services, and to forget the removed services whose volumes are gone. */

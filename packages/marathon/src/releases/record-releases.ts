@@ -1,5 +1,5 @@
 /** Records the updates of whole groups as releases. */
-import type { Release } from "@mesolite/api";
+import type { ProjectOrigin, Release } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { type Edit, type PreparedUpdate, type RootUpdate, type UpdateOptions, updateRoot } from "../deployments/update-root.ts";
@@ -23,7 +23,7 @@ export interface ReleaseOptions extends UpdateOptions {
   readonly groupIds: () => readonly string[];
   /** Returns the secrets whose new values an app gets. */
   readonly secretsOf?: (appId: string) => readonly string[];
-  readonly revisionOf?: ((groupId: string) => Release["revision"]) | undefined;
+  readonly originOf?: ((groupId: string) => Pick<ProjectOrigin, "revision" | "sources"> | undefined) | undefined;
   readonly restores?: KeptRelease;
   /** The update is the second step of the newest release, so a rollback undoes both. */
   readonly continues?: boolean;
@@ -63,7 +63,7 @@ function* prepareRelease(
   groupId: string,
   named: readonly string[],
   { after, deployment: { plan } }: PreparedUpdate,
-  { restores, continues, revisionOf, secretsOf = () => [] }: ReleaseOptions,
+  { restores, continues, originOf, secretsOf = () => [] }: ReleaseOptions,
 ): Sliced<(turn: Turn) => void> {
   if (!restores && !named.some((id) => plan.change.apps[id])) return () => {};
   const last = releasesOf(state, groupId).at(-1);
@@ -98,6 +98,7 @@ function* prepareRelease(
       previous = number++;
     }
     const awaits = deployments.ofApps(ids).map((deployment) => deployment.plan.id);
+    const { revision, sources } = restores ?? originOf?.(groupId) ?? {};
     const replaced = restores ?? (continues ? last : undefined);
     const release: KeptRelease = {
       groupId,
@@ -105,7 +106,8 @@ function* prepareRelease(
       version: plan.version,
       principal: plan.principal,
       kind: restores ? "rollback" : "update",
-      revision: restores?.revision ?? revisionOf?.(groupId),
+      revision,
+      sources,
       restores: restores?.number,
       previous: replaced ? replaced.previous : previous,
       outcome: awaits.length > 0 ? "deploying" : "succeeded",

@@ -1,10 +1,12 @@
-import type { Release } from "@mesolite/api";
+import type { ProjectSources, Release } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import type { GroupNode } from "../runspec/root.ts";
 import { storeKeys } from "../store-keys.ts";
 
 export interface ReleaseRecord extends Release {
   readonly groupId: string;
+  /** A rollback returns the project to them. */
+  readonly sources?: ProjectSources | undefined;
   /** The release that this one replaced. A rollback takes the value of its target, so that the next rollback goes further back. */
   readonly previous?: number | undefined;
   /** The unfinished deployments of its apps. They may include that of an earlier release. */
