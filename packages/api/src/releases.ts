@@ -32,7 +32,7 @@ export const releaseRequestSchema = object(
     definitions: definitionsSchema,
     keep: array(
       string(),
-      "The IDs of deployed apps in `definitions` that are neither changed, retried, nor restarted for a secret.",
+      "The IDs of apps that stay as they are deployed, even if their group in `definitions` omits them. They are neither retried nor restarted for a secret.",
     ).optional(),
     projects: projectsSchema.optional(),
     ...releaseStepsSchema.fields,

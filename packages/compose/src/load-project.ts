@@ -19,7 +19,9 @@ export interface ComposeFile {
   readonly text: string;
 }
 
-export type DeployedApp = Pick<App, "id" | "instances" | "labels" | "container"> & Partial<Pick<App, "networks">>;
+/** A conversion needs to know where the data of a deployed service is, and how it is reached. Marathon merges the rest. */
+export type DeployedApp = Pick<App, "id" | "instances" | "labels" | "compose" | "container" | "expose"> &
+  Partial<Pick<App, "networks">>;
 
 /** The state of the cluster network. It is empty if no cluster was contacted. */
 export interface NetworkState {

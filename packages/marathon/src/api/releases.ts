@@ -29,7 +29,7 @@ import {
 } from "../releases/release-secrets.ts";
 import { rollBackGroup } from "../releases/roll-back-group.ts";
 import { nested, violation } from "../runspec/failure.ts";
-import { absoluteId } from "../runspec/path-id.ts";
+import { absoluteId, parentId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -145,7 +145,7 @@ export const createRelease: Change = function* (now, _params, request) {
       if (!request.query["accept"]?.includes("removal")) orphans = yield* keepOrphans(state, draft, projects);
       for (const id of keep) {
         const deployed = draft.before.apps.get(id);
-        if (deployed && draft.apps.whole.has(id)) draft.apps.set(id, deployed);
+        if (deployed && draft.groups.whole.has(parentId(id))) draft.apps.set(id, deployed);
         yield 0.01;
       }
       plans = yield* restartUsers(state, draft, visible, canView);
