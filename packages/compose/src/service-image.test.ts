@@ -35,6 +35,7 @@ test.each([
   ["build: { dockerfile: a, dockerfile_inline: b }", "set either"],
   ["build: { secrets: [key] }", 'define "key"'],
   ["build: { additional_contexts: { a: 'service:b' } }", "must be an active service"],
+  ["build: { no_cahce: true }", "error: services.web.build.no_cahce: "],
   ["build: { isolation: hyperv }", "error: services.web.build.isolation: "],
   ["build: { sbom: true }", "error: services.web.build.sbom: "],
   ["build: { provenance: mode=max }", "error: services.web.build.provenance: "],
