@@ -63,7 +63,9 @@ export function sealValue(
   const value = readValue(body);
   if (!value.ok) return value;
   if (!seal) return err({ kind: "conflict", code: "featureDisabled", message: noKey });
-  const unusable = seal.certificateProblem?.(value.value, name) ?? loginProblem(value.value, name);
+  const expiry = loginProblem(value.value, name);
+  if (expiry !== undefined) return err({ kind: "unprocessable", message: expiry });
+  const unusable = seal.certificateProblem?.(value.value, name);
   if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
   return ok(sealBytes(state, name, value.value, seal));
 }
