@@ -1,11 +1,8 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
-import { resolve } from "node:path";
 import type { App } from "@mesolite/api";
 import { isSameJson, labelsWith, propertiesOf, shellWord } from "@mesolite/base";
-import { parseEnvFile } from "./env-file.ts";
-import { pathOf, type Project, readText, variablesAt } from "./load-project.ts";
+import type { Project } from "./load-project.ts";
 import {
-  booleanOf,
   countOf,
   entriesOf,
   field,
@@ -22,7 +19,8 @@ import {
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, Problems } from "./problems.ts";
 import { microsecondsOf } from "./service-keys.ts";
-import { noting } from "./interpolate.ts";
+
+export { environmentOf, type Label, labelsOf } from "./service-environment.ts";
 
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
@@ -52,70 +50,6 @@ function splitCommand(service: Node, problems: Problems | undefined, isLegacy: b
   );
   const leading = entrypoint?.slice(1) ?? [];
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
-}
-
-export function environmentOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): Map<string, string> {
-  const { readFile, problems } = project;
-  const own = new Map<string, string | undefined>();
-  for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf))) {
-    if (name === "") throw new InvalidValue(node, "a variable has no name");
-    own.set(name, node.kind === "null" ? variablesAt(node, project)(name) : textOf(node));
-  }
-  const env = new Map<string, string>();
-  for (const item of itemsOf(field(service, "env_file"))) {
-    const options = item.kind === "map" ? item : undefined;
-    warnOfOtherKeys(options, ["path", "required", "format"], problems);
-    const path = pathOf(options ? requiredField(options, "path") : item);
-    // The stored variables are the project's .env.
-    const isOwn = resolve(project.workingDirectory, path) === resolve(project.directory, ".env");
-    const stored = isOwn && project.stored?.size ? project.stored : undefined;
-    if (isOwn && project.stored?.size === 0 && !options && !readFile(path))
-      throw new InvalidValue(item, `${path} does not exist, and ${project.id} has no variables from "mesolite env import"`);
-    const text = stored ? "" : readText(readFile, path, item, optionalField(options, "required", booleanOf));
-    const format = field(options, "format");
-    const isRaw = format !== undefined;
-    if (format && textOf(format) !== "raw")
-      throw new InvalidValue(format, 'must be raw; for the usual syntax, leave "format" out');
-    const [earlier, read] = [new Map(onFile && env), new Set<string>()];
-    const variables = noting(variablesAt(item, project), read);
-    parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);
-    for (const [name, value] of stored ?? []) env.set(name, value);
-    onFile?.({ node: item, path, names: [...env.keys()].filter((name) => env.get(name) !== earlier.get(name)), variables: read });
-  }
-  for (const [name, value] of own) {
-    if (value === undefined) env.delete(name);
-    else env.set(name, value);
-  }
-  return env;
-}
-
-interface EnvFileUse {
-  readonly node: Node;
-  readonly path: string;
-  /** The variables that the file sets. */
-  readonly names: readonly string[];
-  /** The variables that its values refer to. */
-  readonly variables: ReadonlySet<string>;
-}
-
-export function labelsOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): ReadonlyMap<string, Label> {
-  const texts = new Map<string, string>();
-  for (const item of itemsOf(field(service, "label_file"))) {
-    const text = readText(project.readFile, pathOf(item), item);
-    const variables = new Set<string>();
-    parseEnvFile(pathOf(item), text, noting(variablesAt(item, project), variables), project.problems, false, texts);
-    onFile?.({ node: item, path: pathOf(item), names: [...texts.keys()], variables });
-  }
-  const position = field(service, "label_file") ?? service;
-  const labels = new Map([...texts].map(([name, text]) => [name, { text, position }]));
-  const entries = [service, field(service, "deploy")].flatMap((node) => entriesOf(optionalField(node, "labels", pairsOf)));
-  for (const [name, node] of entries) labels.set(name, { text: node.kind === "null" ? "" : textOf(node), position: node });
-  return labels;
-}
-
-export interface Label {
-  readonly text: string;
-  readonly position: Node;
 }
 
 /** Converts `pre_stop`. */
