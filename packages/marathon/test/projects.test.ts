@@ -107,26 +107,43 @@ describe("removing a project with its volumes", () => {
 });
 
 describe("an expiry", () => {
-  it("refuses a new, permanent project inside its own, which it would destroy", () => {
+  const mounting = (id: string, name: string, more = {}) =>
+    sleepApp(id, 1, { container: { type: "MESOS", volumes: [{ containerPath: "d", mode: "RW", named: { name } }] }, ...more });
+  const dataLeft = (c: FakeCluster) =>
+    get(c, "volumes")
+      .map(({ name, appId }) => name ?? appId)
+      .sort();
+
+  it("leaves the other apps in its group, with their data and secrets", () => {
     const c = applied("pr", { expiresInSeconds: 600 });
-    const response = c.http("POST", "/v2/releases?force=true", releaseOf("pr/a/live"));
-    expect(response).toMatchObject({ status: 409, text: expect.stringContaining("when /pr expires") });
-    expect(counts(applied("pr/copy", { expiresInSeconds: 600 }, c), "pr/copy")).toEqual([1, 3]);
+    post(c, "apps", resident("/pr/ledger", 1, uses("pr/key")));
+    post(c, "apps", mounting("/pr/archive", "files"));
+    c.advance(hourMs);
+    expect([counts(c, "pr"), c.running("/pr/ledger").length, c.running("/pr/archive").length]).toEqual([[0, 0], 1, 1]);
+    expect(dataLeft(c)).toEqual(["/pr/files", "/pr/ledger"]);
+    expect([get(c, "projects"), get(c, "secrets")]).toMatchObject([[], [{ name: "pr/key" }]]);
   });
 
-  it("refuses to make a project inside its own permanent, also in a group that exists", () => {
-    const c = applied("pr/copy", { expiresInSeconds: 6_000 }, applied("pr", { expiresInSeconds: 6_000 }));
-    post(c, "groups", { id: "/pr/empty" });
-    for (const [release, remedy] of [
-      [releaseOf("pr/copy", { expiresInSeconds: 0 }), "First apply /pr with --expires never"],
-      [releaseOf("pr/empty"), "Choose another group"],
-    ] as const)
-      expect(c.http("POST", "/v2/releases", release)).toMatchObject({
-        status: 409,
-        text: expect.stringContaining(`/pr expires. ${remedy}`),
-      });
-    applied("pr/copy", {}, c);
-    applied("pr/copy", { expiresInSeconds: 0 }, applied("pr", { expiresInSeconds: 0 }, c));
+  it.each(["is deployed", "was removed"])("destroys only the retained data of its own services, if the project %s", (fate) => {
+    const c = applied("pr", { expiresInSeconds: 1_200 });
+    for (const app of [resident("/pr/ledger"), mounting("/pr/archive", "files"), mounting("/pr/cache", "own", { labels })])
+      post(c, "apps", app);
+    for (const name of ["ledger", "archive", "cache"]) c.http("DELETE", `/v2/apps/pr/${name}`);
+    if (fate === "was removed") expect(c.http("DELETE", "/v2/groups/pr?force=true").status).toBe(200);
+    c.advance(hourMs);
+    expect(dataLeft(c)).toEqual(["/pr/files", "/pr/ledger"]);
+  });
+
+  it("leaves a project inside its own, with its data, secrets and variables", () => {
+    const c = applied("pr/a/live", {}, applied("pr", { expiresInSeconds: 600 }));
+    post(c, "variables/pr/a/live", { set: { A: "1" } });
+    c.advance(hourMs);
+    expect([counts(c, "pr"), counts(c, "pr/a/live")]).toEqual([
+      [0, 0],
+      [1, 3],
+    ]);
+    expect(dataLeft(c)).toEqual(["/pr/a/live/db"]);
+    expect([get(c, "secrets"), get(c, "variables/pr/a/live")]).toMatchObject([[{ name: "pr/a/live/key" }], [{ name: "A" }]]);
   });
 
   it("removes the volumes, secrets and variables of its own project only, also after a failover", () => {
