@@ -1,19 +1,21 @@
-/** Removes a preview with its volumes, secrets and variables when its time is up. */
+/** Removes a preview with its volumes, secrets and variables when its time is up. Whatever else is in its group stays. */
+import { isComposeService } from "@mesolite/base";
 import { forgetSecret } from "../deployments/settle-secrets.ts";
 import { synchronousEdit, updateRoot } from "../deployments/update-root.ts";
 import type { Projects } from "../objections/reviewed-change.ts";
 import { type Caller, forbidden, secretPath } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
+import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { ancestorsOf, isWithin, parentId } from "../runspec/path-id.ts";
 import { appsWithin, removeGroups } from "../runspec/root.ts";
-import { namedSecrets, routeSecrets } from "../runspec/secret-uses.ts";
+import { usedSecrets } from "../runspec/secret-uses.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import type { Sliced } from "../slices.ts";
 import { wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Expiry } from "../state/project-state.ts";
 import { type ReadContext, setTimer, type Turn } from "../turn.ts";
-import { destroyedBy } from "../volumes/remove-volumes.ts";
+import { destroyedBy, destroyVolumes } from "../volumes/remove-volumes.ts";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
@@ -23,12 +25,6 @@ export function expiryRefusal(state: MarathonState, caller: Caller, projects: Pr
     if (refusal) return refusal;
     if (expiresInSeconds && (id === "/" || id === `/${teamRoleOf(state.config, id)}`))
       return { kind: "conflict", message: `${id} is the group of a whole team, and cannot expire. Choose another name with -p` };
-    const preview = ancestorsOf(id).find((outer) => state.projects.expiries.get(outer));
-    const isNew = (): boolean => appsWithin(state.root, id).length === 0;
-    if (preview && (expiresInSeconds === undefined ? isNew() : expiresInSeconds === 0)) {
-      const remedy = isNew() ? "Choose another group with --group" : `First apply ${preview} with --expires never`;
-      return { kind: "conflict", message: `${id} would be deleted when ${preview} expires. ${remedy}` };
-    }
   }
   return undefined;
 }
@@ -51,27 +47,49 @@ export function* prepareExpiry(now: ReadContext, id: string): Sliced<(turn: Turn
   const expiry = now.state.projects.expiries.get(id);
   if (!expiry) return () => {};
   if (leftMs(now, expiry) > 0) return (turn) => wakeAfter(turn, id, leftMs(turn, expiry));
-  const removal = { id, withVolumes: true };
-  const edit = synchronousEdit((draft) => removeGroups(draft, [id]));
-  const { prepared, make } = yield* updateRoot(now, edit, { by: "marathon", force: true, removal });
+  const services = new Set(now.state.projects.get(id)?.services);
+  const hasOthers = appsWithin(now.state.root, id).length > services.size;
+  const edit = synchronousEdit((draft) => {
+    if (hasOthers) for (const service of services) draft.apps.delete(service);
+    else removeGroups(draft, [id]);
+  });
+  const { prepared, make } = yield* updateRoot(now, edit, { by: "marathon", force: true, removal: { id, withVolumes: false } });
   const usedElsewhere = new Set<string>();
   for (const app of now.state.root.apps.values()) {
-    if (!isWithin(app.id, id)) for (const name of [...namedSecrets(app), ...routeSecrets(app)]) usedElsewhere.add(name);
+    if (!services.has(app.id)) for (const name of usedSecrets(app)) usedElsewhere.add(name);
     yield 0.05;
   }
   return (turn) => {
     const { state } = turn;
+    const volumes = prepared.ok ? destroyedBy(state, { id, withVolumes: true }, prepared.value.deployment.plan.change) : [];
+    const owners = dataOwnersOf(state, id);
+    const own = volumes.filter(({ name, appId }) => owners.has(name ?? appId));
     // A backup or a move of one of its volumes finishes first.
-    const isFree =
-      prepared.ok && destroyedBy(state, removal, prepared.value.deployment.plan.change).every((one) => !one.operationId);
-    if (!isFree || !make(turn).ok) return wakeAfter(turn, id, minuteMs);
+    if (own.some((one) => one.operationId) || !make(turn).ok) return wakeAfter(turn, id, minuteMs);
+    destroyVolumes(turn, own);
     state.projects.expiries.delete(turn, id);
     for (const name of [...state.secrets.keys()]) {
-      if (!isWithin(parentId(secretPath(name)), id) || usedElsewhere.has(name)) continue;
+      const path = secretPath(name);
+      const isInner = (group: string): boolean => group.startsWith(`${id}/`) && state.projects.get(group) !== undefined;
+      if (!isWithin(parentId(path), id) || ancestorsOf(path).some(isInner) || usedElsewhere.has(name)) continue;
       if ([...state.jobs.bySecret.declaring(name)].every(({ id: jobId }) => state.jobs.jobs.get(jobId)?.managedBy))
         forgetSecret(turn, name);
     }
   };
+}
+
+/** Returns the IDs of a project's present and former services, and the names of the volumes that they have mounted. */
+function dataOwnersOf(state: MarathonState, id: string): ReadonlySet<string> {
+  const released = state.releases.of(id).flatMap(({ content }) => content.apps);
+  const apps = [...appsWithin(state.root, id), ...released].filter((app) => parentId(app.id) === id && isComposeService(app));
+  const removed = state.origins.ofGroup(id).flatMap((origin) => origin.removed ?? []);
+  return new Set([
+    ...apps.flatMap((app) => [app.id, ...volumeNamesOf(app)]),
+    ...removed.flatMap((service) => [
+      service.id,
+      ...service.mounts.flatMap(({ kind, source }) => (kind === "named" ? source : [])),
+    ]),
+  ]);
 }
 
 function expireAfter(turn: Turn, id: string, delayMs: number): void {
