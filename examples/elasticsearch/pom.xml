@@ -7,7 +7,7 @@
     <dependency>
       <groupId>org.opensearch.distribution.integ-test-zip</groupId>
       <artifactId>opensearch</artifactId>
-      <version>2.19.6</version>
+      <version>3.6.0</version>
       <type>zip</type>
       <exclusions>
         <!-- The archive already contains the dependencies. -->

@@ -7,9 +7,7 @@ fail() {
   exit 1
 }
 
-# OpenSearch 2 cannot run on Java 24 or later, so it prefers an older one that is installed.
-for bin in /usr/lib/jvm/*-21*/bin /usr/lib/jvm/*-17*/bin; do [ ! -x "$bin/java" ] || PATH=$bin:$PATH; done
-command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 17 or 21 on every agent."
+command -v java > /dev/null || fail "Java is not installed on $HOST. Install Java 25 on every agent."
 
 domain=$(echo "$MARATHON_APP_ID" | tr / '\n' | tac | tr '\n' .)
 domain=${domain%.}mesolite.internal
@@ -24,6 +22,8 @@ getent ahosts "$name" > /dev/null || fail "Cannot resolve $name on $HOST. Run th
 echo "$domain" > domain # For check.sh.
 
 home=$(echo "$PWD"/opensearch-*/)
+# Each further module, such as lang-painless or reindex, needs more memory.
+find "$home/modules" -mindepth 1 -maxdepth 1 ! -name transport-netty4 -exec rm -r {} +
 cat > "$home/config/opensearch.yml" << END
 cluster.name: $domain
 node.name: node-$MARATHON_APP_INSTANCE_NUMBER
@@ -85,8 +85,8 @@ fi
 # bin/opensearch would start several more JVMs to compute these options.
 exec "$@" java $JAVA_OPTS -XX:+ExitOnOutOfMemoryError -cp "$home/lib/*" \
   -Djava.io.tmpdir="$home/tmp" \
-  -Djava.locale.providers=SPI,COMPAT \
-  -Djava.security.manager=allow \
+  -javaagent:"$home/agent/opensearch-agent.jar" \
+  --enable-native-access=ALL-UNNAMED \
   -Dlog4j.shutdownHookEnabled=false \
   -Dlog4j2.contextSelector=org.apache.logging.log4j.core.selector.BasicContextSelector \
   -Dlog4j2.disable.jmx=true \

@@ -31,6 +31,7 @@ test("the servers of 0.4.0 keep their data when they move to the team's network"
   const cluster = await openExampleCluster("together", { writtenBy: "c00fe828", hasEngine: true });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   await write(cluster);
+  for (const agent of cluster.agents) await agent.run("umount /usr/local/bin"); // Uncovers the default Java.
   await cluster.laptop.run("rm -r together elasticsearch hadoop cassandra spark mpi -f; mesolite example together");
   await provideOpenFiles(cluster.laptop, cluster.agents);
   await cluster.type(cluster.commands[0] ?? "", timeout);

@@ -24,5 +24,5 @@ export function run(program, ...args) {
 /** Runs an MPI job with one CPU for each rank. */
 export function computePi(ranks, millionSteps) {
   const options = ["-n", String(ranks), "--cpus", "1", "--"];
-  return run("mpi/submit", ...options, "/usr/bin/python3", "mpi/pi.py", String(millionSteps));
+  return run("mpi/submit", ...options, "python3", "mpi/pi.py", String(millionSteps));
 }

@@ -46,7 +46,7 @@ test("Spark and MPI finish while the laptop is off and the leading master dies",
   await laptop.powerOff();
   // The MPI job would otherwise finish before Spark has started.
   const signalRanks = async (name: string) =>
-    (await Promise.all(agents.map((one) => one.run(`pkill -${name} -ef '^/usr/bin/python3 mpi/pi.py' || true`)))).join("");
+    (await Promise.all(agents.map((one) => one.run(`pkill -${name} -ef '^[^ ]*python[^ ]* mpi/pi.py' || true`)))).join("");
   await poll(async () => (await signalRanks("STOP")).match(/pid/g)).toHaveLength(4);
   await poll(() => agents[0].run("mesolite ps")).toMatch(/^etl .* running/m);
   expect((await agents[0].json("mesolite cluster status --json")).masterLeader).toBe("leader");

@@ -5,6 +5,7 @@ import { publicAddressOf } from "../support/machines/hosts.ts";
 import type { Machine } from "../support/machines/machines.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
+import { defaultPython } from "./default-python.ts";
 import { provideOpenFiles } from "./open-files.ts";
 import { commandsIn, downloadsOn } from "./readme.ts";
 
@@ -59,7 +60,9 @@ const isBehindNat = ({ isNeighbour, hasEngine }: ExampleClusterOptions): boolean
 export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
   const scratch = scratchDir(`example-${example}`);
   const servers = options.isLocal ? [] : (["agent1", "agent2", "agent3"] as const);
+  const python = defaultPython();
   const machines = await openTestMachines({
+    shared: python.directories,
     directory: scratch.path,
     names: [...servers, "laptop", ...(options.hasIdleLeader ? ["leader"] : [])],
     releases: options.writtenBy ? [options.writtenBy] : [],
@@ -78,6 +81,7 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     }
     await laptop.install();
     const agents = servers.map((name) => machines.byName[name]);
+    for (const machine of options.isLocal ? [laptop] : agents) await machine.run(python.setUp);
     // The examples of 0.4.0 use the first Java on the PATH, which must be Debian's.
     if (options.writtenBy) for (const agent of agents) await agent.run("mount -t tmpfs local /usr/local/bin");
     const { curlMaster, ...daemons } = await (options.isLocal

@@ -15,7 +15,7 @@ async function frameworksOf(cluster: ExampleCluster): Promise<readonly { name: s
 test("an MPI job runs on three separate machines, and leaves no framework behind", { timeout: 300_000 }, async (context) => {
   need(context, "netns", "zookeeper", "ufw", "mpi");
   const cluster = await open();
-  const output = await cluster.type("./mpirun.mjs -n 6 /usr/bin/python3 pi.py", 180_000);
+  const output = await cluster.type("./mpirun.mjs -n 6 python3 pi.py", 180_000);
   expect(output).toContain("pi is 3.141592654");
   const agents = [...output.matchAll(/^rank \d of 6 ran on the agent (\S+):5051$/gm)].map(([, agent = ""]) => agent);
   expect(agents.toSorted()).toEqual(cluster.agents.flatMap(({ ip }) => [ip, ip]));

@@ -1,8 +1,8 @@
 // Installs Spark from PyPI and submits jobs to it.
-import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { pipInstall } from "../examples/default-python.ts";
 import { type Program, repository, start } from "../support/program.ts";
 
 const cache = join(homedir(), ".cache/mesolite-examples");
@@ -11,16 +11,9 @@ export const driverJar = join(repository, "dist/mesolite-driver.jar");
 
 /** Installs Spark once, in the version and with the hashes of the example. */
 export function installSpark(example: "spark" | "spark-standalone" = "spark"): void {
-  const installed = join(cache, example);
   const requirements = join(repository, "examples", example, "requirements.txt");
   const version = /^pyspark==(\S+)/m.exec(readFileSync(requirements, "utf8"))?.[1];
-  if (existsSync(join(installed, `pyspark-${version}.dist-info`))) return;
-  const part = `${installed}.${process.pid}`;
-  const args = ["-m", "pip", "install", "--quiet", "--require-hashes", "--target", part, "-r", requirements];
-  const pip = spawnSync("python3", args, { encoding: "utf8" });
-  if (pip.status !== 0) throw new Error(`Cannot install Spark from PyPI: ${pip.error?.message ?? pip.stderr}`);
-  rmSync(installed, { recursive: true, force: true });
-  renameSync(part, installed);
+  pipInstall(example, `pyspark-${version}`, "--require-hashes", "-r", requirements);
 }
 
 /** Binds Spark to 127.0.0.1 and selects Debian's Python and Java, because Spark 3.5 does not support the latest ones. */
