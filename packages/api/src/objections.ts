@@ -17,7 +17,7 @@ const objectionCodes = {
   outdatedCheckout: "A release comes from a checkout that lacks the deployed commit.",
   notFromProject: "The group of a project has members that are not its services.",
   variableUnset: "A variable or env file that a service was deployed with is missing.",
-  variableDiffers: "A local variable has another value than the one that is stored for the project.",
+  variableDiffers: "A variable would get another value than the one that is stored, or that another checkout has supplied.",
   projectProtected: "The protection of a project forbids the change.",
   expiryAdded: "An existing project would get an expiry.",
 } as const;
@@ -36,7 +36,7 @@ export const revisionSchema = object(
 );
 export type Revision = Infer<typeof revisionSchema>;
 
-const consentSchema = enumOf(["downtime", "dataLoss", "removal", "openAccess", "otherFiles", "outdatedCheckout"]);
+const consentSchema = enumOf(["downtime", "dataLoss", "removal", "openAccess", "otherValues", "otherFiles", "outdatedCheckout"]);
 export type Consent = Infer<typeof consentSchema>;
 
 export const objectionSchema = object(
@@ -74,10 +74,22 @@ const serviceInputSchema = object(
       name("A path such as /env/KEY, or /files/PATH for the content of a config."),
       "The fields whose values plans must mask because of this input.",
     ).max(5000),
+    copies: array(name("A path."), "The environment variables among `fields` that have exactly this value.").max(5000).optional(),
   },
   "A value from outside the Compose files.",
 );
 export type ServiceInput = Infer<typeof serviceInputSchema>;
+
+const localValueSchema = object(
+  {
+    name: name("The name of the variable."),
+    digest: string("A hash of the project's ID, the name and the value. No route returns it.").max(64),
+    envFile: name("The file of `env_file` that passes the value on.").optional(),
+    isCommitted: boolean("Whether the value's file is in the repository, and unchanged.").optional(),
+  },
+  "A value from an env file that the project uses, and that the cluster does not store.",
+);
+export type LocalValue = Infer<typeof localValueSchema>;
 
 const paths = (description: string) =>
   array(name("A path from the project directory, or `-` for standard input and any file outside the checkout."), description).max(
@@ -106,6 +118,15 @@ export const projectOriginSchema = object(
       .optional(),
     sources: projectSourcesSchema.optional(),
     differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
+      .max(1000)
+      .optional(),
+    localValues: array(localValueSchema, "Only a checkout or token that has supplied the current ones may change these.")
+      .max(10_000)
+      .optional(),
+    committedSecrets: array(name("A name."), "The secrets whose files are in the repository, and unchanged.")
+      .max(1000)
+      .optional(),
+    secretsFromVariables: array(name("A name."), "The secrets that follow a stored variable or the Compose file.")
       .max(1000)
       .optional(),
     definedSecrets: array(name("A name."), "The secrets that hold configs or labels. Their earlier values are not out of date.")

@@ -215,11 +215,14 @@ const secretPlanSchema = object(
     name: string("The name of the secret."),
     change: enumOf(
       ["create", "update", "keep", "refresh"],
-      "`keep`: the request has a value that was rotated out, so the stored value stays. `refresh`: the value stays, but some instances have an older one.",
+      "`keep`: the request has a value that was rotated out, or that it may not replace, so the stored value stays. `refresh`: the value stays, but some instances have an older one.",
     ),
     changedAt: string("The time at which the stored value was set.").optional(),
     changedBy: string("The principal that set the stored value.").optional(),
     earlierVersion: string("With `keep`, the version of the earlier value that the request has, for a week.").optional(),
+    hasOtherSupplier: boolean(
+      "With `keep`, whether the stored value came from elsewhere. `accept=otherValues` replaces it.",
+    ).optional(),
     apps: array(string(), "The apps and pods that start or restart with the value."),
     otherApps: array(string(), "The apps and pods outside the request, whose instances keep the old value."),
   },

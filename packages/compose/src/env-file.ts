@@ -1,5 +1,5 @@
 /** Parses `.env` and the files of `env_file` as Compose does. Error messages never quote a line, because it may contain a password. */
-import { interpolate, type Variables } from "./interpolate.ts";
+import { type EnvLine, interpolate, noting, type Variables } from "./interpolate.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
 
 /**
@@ -7,6 +7,7 @@ import { InvalidValue, type Position, type Problems } from "./problems.ts";
  * @param outer the variables that values can refer to. They take precedence over earlier lines of the file.
  * @param isRaw whether a value is all the text after the first `=` of its line
  * @param values the variables of earlier files, to which this file is added
+ * @param lines receives the line that sets each variable
  * @throws InvalidValue
  */
 export function parseEnvFile(
@@ -16,13 +17,22 @@ export function parseEnvFile(
   problems: Problems,
   isRaw = false,
   values = new Map<string, string>(),
+  lines?: Map<string, EnvLine>,
 ): Map<string, string> {
   const variables: Variables = (name) => outer(name) ?? values.get(name);
-  const lines = text.split(/\r\n?|\n/);
-  problems.budget.spend({ file, line: 1 }, 0, lines.length);
-  for (const { position, name, value, isLiteral } of isRaw ? rawEntries(file, lines) : entries(file, lines, problems)) {
-    const result = value === undefined ? outer(name) : isLiteral ? value : interpolate(value, variables, position, problems);
-    if (result !== undefined) values.set(name, result);
+  const texts = text.split(/\r\n?|\n/);
+  problems.budget.spend({ file, line: 1 }, 0, texts.length);
+  for (const { position, name, value, isLiteral } of isRaw ? rawEntries(file, texts) : entries(file, texts, problems)) {
+    const uses = new Set<string>();
+    const result =
+      value === undefined
+        ? noting(outer, uses)(name)
+        : isLiteral
+          ? value
+          : interpolate(value, noting(variables, uses), position, problems);
+    if (result === undefined) continue;
+    values.set(name, result);
+    lines?.set(name, { file, uses });
   }
   return values;
 }

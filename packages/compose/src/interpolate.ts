@@ -2,7 +2,15 @@
 import type { Node, Scope } from "./parse-tree.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
 
-export type Variables = (name: string) => string | undefined;
+/** The line of an env file that sets a variable. */
+export interface EnvLine {
+  readonly file: string;
+  /** The variables that its value refers to. */
+  readonly uses: ReadonlySet<string>;
+}
+
+/** @param onLine is called if the value comes from an env file */
+export type Variables = (name: string, onLine?: (line: EnvLine) => void) => string | undefined;
 
 /** Variables of an env file can refer to each other, so a short file could otherwise expand to gigabytes. */
 const maxLength = 1_000_000;

@@ -1,12 +1,13 @@
-/** Tells Marathon which files, variables and env files each service comes from. It never includes a value. */
+/** Tells Marathon which files, variables and env files each service comes from. It has only digests of values. */
 import { relative, resolve } from "node:path";
 import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
 import { composeFileSpellings } from "@mesolite/base";
-import { appSegmentOf, type ComposeInput, type Project } from "./load-project.ts";
+import { appSegmentOf, type ComposeInput, type Project, variablesAt } from "./load-project.ts";
+import { LocalValues } from "./local-values.ts";
 import { entriesOf, field, itemsOf, optionalField, pairsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { placeOfFile } from "./read-mounts.ts";
-import { environmentOf, labelsOf } from "./service-fields.ts";
+import { environmentOf, labelsOf } from "./service-environment.ts";
 import type { ProjectSecret } from "./service-mounts.ts";
 
 /** The caller identifies the directory, which needs the file system. */
@@ -32,13 +33,13 @@ export function originOf(project: Project, input: ComposeInput, secrets: readonl
   const { id, root, directory, namedBy } = project;
   const nameOf = (file: string): string => composeFileSpellings(pathInProject(file, project))[0];
   const files = input.files.map(({ file }) => nameOf(file));
+  const values = new LocalValues(project, input);
   const services = [...project.services].map(([name, node]) => {
     // An included service leaves with its `include`.
     const file = files.find((one) => one === nameOf(node.file)) ?? nameOf(input.files[0].file);
-    return [`${id}/${appSegmentOf(name)}`, { file, inputs: inputsOf(node, project) }] as const;
+    return [`${id}/${appSegmentOf(name)}`, { file, inputs: inputsOf(node, project, values) }] as const;
   });
   const fixedVolumes = entriesOf(field(root, "volumes")).flatMap(([, volume]) => optionalField(volume, "name", textOf) ?? []);
-  const differing = [...(input.stored ?? [])].flatMap(([name, value]) => (project.variables(name) === value ? [] : name));
   const definedSecrets = secrets.flatMap(({ name, isDefined }) => (isDefined ? name : []));
   return {
     directory,
@@ -47,7 +48,7 @@ export function originOf(project: Project, input: ComposeInput, secrets: readonl
     files,
     fixedVolumes,
     services: Object.fromEntries(services),
-    ...(differing.length > 0 && { differingVariables: differing }),
+    ...values.toOrigin(secrets),
     ...(definedSecrets.length > 0 && { definedSecrets }),
   };
 }
@@ -56,21 +57,38 @@ function pathInProject(file: string, { directory, workingDirectory }: Project): 
   return relative(directory, resolve(workingDirectory, file)).replaceAll("\\", "/");
 }
 
-function inputsOf(service: Node, project: Project): ServiceInput[] {
-  const inputs = new Map<string, ServiceInput & { fields: string[] }>();
-  function add(input: ServiceInput): void {
+function inputsOf(service: Node, project: Project, local: LocalValues): ServiceInput[] {
+  const inputs = new Map<string, ServiceInput & { fields: string[]; copies?: string[] }>();
+  function add(input: Omit<ServiceInput, "copies">): void {
     const known = inputs.get(input.name) ?? { ...input, fields: [] };
     inputs.set(input.name, known);
     for (const path of input.fields) known.fields.push(path);
   }
   function addVariable(name: string, node: Node, fields: readonly string[]): void {
-    const value = (node.scope?.variables ?? project.variables)(name);
-    if (value && project.stored?.size && !project.stored.has(name) && !inputs.has(name) && !/^(HOME$|PWD$|COMPOSE_)/.test(name))
-      project.problems.warn(
-        node,
-        `${name} comes from your shell or env file, because it is not among the stored variables of ${project.id}`,
-      );
-    add({ kind: "variable", name, state: value ? "set" : value === undefined ? "unset" : "empty", fields });
+    // The loop also visits the variables that the lines of env files refer to.
+    const names = new Set([name]);
+    for (const one of names) {
+      const { value, line } = local.lookUp(one, node);
+      project.problems.budget.spend(node, fields.length + (line?.uses.size ?? 0), 0);
+      for (const used of line?.uses ?? []) names.add(used);
+      if (
+        value &&
+        !line &&
+        project.stored?.size &&
+        !project.stored.has(one) &&
+        !/^(HOME$|PWD$|COMPOSE_)/.test(one) &&
+        !inputs.has(one)
+      )
+        project.problems.warn(
+          node,
+          `${one} comes from your shell, because it is not among the stored variables of ${project.id}`,
+        );
+      if (value !== undefined) local.add(one, value, line?.file);
+      add({ kind: "variable", name: one, state: value ? "set" : value === undefined ? "unset" : "empty", fields });
+    }
+  }
+  function addCopy(name: string, path: string): void {
+    (inputs.get(name)!.copies ??= []).push(path);
   }
   function addTree(node: Node | undefined, fields: readonly string[]): void {
     if (!node) return;
@@ -81,15 +99,23 @@ function inputsOf(service: Node, project: Project): ServiceInput[] {
   }
 
   for (const [key, node] of entriesOf(service)) addTree(node, Object.hasOwn(fieldsOfKeys, key) ? fieldsOfKeys[key]! : []);
-  for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf)))
-    if (node.kind === "null") addVariable(name, node, [`/env/${name}`]);
-    else addTree(node, [`/env/${name}`]);
+  for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf))) {
+    const [path, [source, ...others]] = [`/env/${name}`, node.kind === "null" ? [name] : (node.variables ?? [])];
+    if (node.kind === "null") addVariable(name, node, [path]);
+    else addTree(node, [path]);
+    if (
+      source !== undefined &&
+      others.length === 0 &&
+      (node.kind === "null" || textOf(node) === variablesAt(node, project)(source))
+    )
+      addCopy(source, path);
+  }
   for (const owner of [service, field(service, "deploy")])
     for (const [name, node] of entriesOf(optionalField(owner, "labels", pairsOf)))
       addTree(node, [`/labels/${name}`, parameters, "/expose"]);
   if (field(service, "label_file"))
-    labelsOf(service, project, ({ node, names, variables }) => {
-      for (const name of variables) addVariable(name, node, [...names.map((label) => `/labels/${label}`), parameters]);
+    labelsOf(service, project, ({ node, lines }) => {
+      for (const [label, { uses }] of lines) for (const name of uses) addVariable(name, node, [`/labels/${label}`, parameters]);
     });
   for (const [key, node] of entriesOf(field(service, "x-mesolite"))) addTree(node, [`/${key}`]);
   for (const { source, target } of itemsOf(field(service, "configs")).map((node) => placeOfFile(node, "configs"))) {
@@ -101,10 +127,13 @@ function inputsOf(service: Node, project: Project): ServiceInput[] {
   // The options of a volume's driver often contain a password.
   for (const key of ["volumes", "secrets", "configs", "networks"])
     if (field(service, key)) addTree(field(project.root, key), key === "volumes" ? [parameters] : []);
-  environmentOf(service, project, ({ node, path, names, variables }) => {
-    const state = names.length > 0 ? "set" : project.readFile(path) ? "empty" : "unset";
-    add({ kind: "file", name: pathInProject(path, project), state, fields: names.map((name) => `/env/${name}`) });
-    for (const name of variables) addVariable(name, node, []);
+  environmentOf(service, project, ({ node, path, lines, values, stored, isMissing }) => {
+    const [file, state] = [pathInProject(path, project), lines.size > 0 ? "set" : isMissing ? "unset" : "empty"] as const;
+    add({ kind: "file", name: file, state, fields: [...lines.keys(), ...(stored?.keys() ?? [])].map((name) => `/env/${name}`) });
+    for (const [name, { uses }] of lines) {
+      local.add(name, values.get(name)!, path, file);
+      for (const used of uses) addVariable(used, node, [`/env/${name}`]);
+    }
   });
   return [...inputs.values()].map((input) => ({ ...input, fields: [...new Set(input.fields)] }));
 }

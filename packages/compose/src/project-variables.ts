@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
-import type { Variables } from "./interpolate.ts";
+import type { EnvLine, Variables } from "./interpolate.ts";
 import { type Position, problemLine, Problems } from "./problems.ts";
 import { type ReadFile, readText } from "./read-file.ts";
 
@@ -11,16 +11,25 @@ export interface VariableSources {
   readonly readFile: ReadFile;
   /** These files replace `.env`, and each overrides the previous ones. */
   readonly envFiles?: readonly string[] | undefined;
+  /** The variables that the cluster stores for the project. A local value comes first, and Marathon objects if it differs. */
+  readonly stored?: ReadonlyMap<string, string> | undefined;
+  /** Whether a file is in the project's repository, and unchanged. */
+  readonly isCommitted?: ((path: string) => boolean) | undefined;
 }
+
+/** Every login sets these to describe itself, so their values say nothing about a project that stores its own. */
+const sessionVariable =
+  /^(LANG|LANGUAGE|LC_\w+|TZ|TERM|USER|USERNAME|LOGNAME|HOSTNAME|SHELL|PATH|TMPDIR|TEMP|TMP|EDITOR|MAIL|NAME)$/;
 
 /** @param directories those whose `.env` is read, in order of precedence @throws InvalidValue */
 export function projectVariables(sources: VariableSources, directories: readonly string[], problems: Problems): Variables {
-  const { environment, readFile, envFiles = [] } = sources;
-  let variables: Variables = (name) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
+  const { environment, readFile, envFiles = [], stored } = sources;
+  let variables: Variables = (name) =>
+    Object.hasOwn(environment, name) && !(stored?.has(name) && sessionVariable.test(name)) ? environment[name] : undefined;
   if (envFiles.length > 0 || /^(1|t|true)$/i.test(variables("COMPOSE_DISABLE_ENV_FILE") ?? ""))
-    return withEnvFiles(variables, envFiles, { readFile, problems });
+    return withEnvFiles(variables, envFiles, { readFile, problems, stored });
   for (const directory of new Set(directories))
-    variables = withEnvFiles(variables, [join(directory, ".env")], { readFile, problems, isRequired: false });
+    variables = withEnvFiles(variables, [join(directory, ".env")], { readFile, problems, stored, isRequired: false });
   return variables;
 }
 
@@ -30,17 +39,24 @@ interface Reading {
   /** The place that names the files. */
   readonly position?: Position;
   readonly isRequired?: boolean;
+  /** The values of the files can refer to these. */
+  readonly stored?: VariableSources["stored"];
 }
 
 /** Adds the variables that `outer` does not set. @throws InvalidValue */
 export function withEnvFiles(outer: Variables, files: readonly string[], reading: Reading): Variables {
-  const { readFile, problems, position, isRequired } = reading;
-  const values = new Map<string, string>();
+  const { readFile, problems, position, isRequired, stored } = reading;
+  const [values, lines] = [new Map(stored), new Map<string, EnvLine>()];
   for (const file of files) {
     const text = readText(readFile, file, position ?? { file, line: 1, path: "" }, isRequired);
-    parseEnvFile(file, text, outer, problems, false, values);
+    parseEnvFile(file, text, outer, problems, false, values, lines);
   }
-  return (name) => outer(name) ?? values.get(name);
+  return (name, onLine) => {
+    const [value, line] = [outer(name, onLine), lines.get(name)];
+    if (value !== undefined || !line) return value;
+    onLine?.(line);
+    return values.get(name);
+  };
 }
 
 /** Returns the variables of one env file, whose references to other variables may also be to `environment`. */

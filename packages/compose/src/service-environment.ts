@@ -15,7 +15,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
-import { noting } from "./interpolate.ts";
+import type { EnvLine } from "./interpolate.ts";
 
 export function environmentOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): Map<string, string> {
   const { readFile, problems } = project;
@@ -29,21 +29,21 @@ export function environmentOf(service: Node, project: Project, onFile?: (file: E
     const options = item.kind === "map" ? item : undefined;
     warnOfOtherKeys(options, ["path", "required", "format"], problems);
     const path = pathOf(options ? requiredField(options, "path") : item);
-    // The stored variables are the project's .env.
+    // The stored variables are a part of the project's .env.
     const isOwn = resolve(project.workingDirectory, path) === resolve(project.directory, ".env");
     const stored = isOwn && project.stored?.size ? project.stored : undefined;
     if (isOwn && project.stored?.size === 0 && !options && !readFile(path))
       throw new InvalidValue(item, `${path} does not exist, and ${project.id} has no variables from "mesolite env import"`);
-    const text = stored ? "" : readText(readFile, path, item, optionalField(options, "required", booleanOf));
+    const isRequired = !stored && optionalField(options, "required", booleanOf);
+    const text = readText(readFile, path, item, isRequired);
     const format = field(options, "format");
     const isRaw = format !== undefined;
     if (format && textOf(format) !== "raw")
       throw new InvalidValue(format, 'must be raw; for the usual syntax, leave "format" out');
-    const [earlier, read] = [new Map(onFile && env), new Set<string>()];
-    const variables = noting(variablesAt(item, project), read);
-    parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);
+    const [variables, lines] = [variablesAt(item, project), new Map<string, EnvLine>()];
+    parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env, lines);
+    onFile?.({ node: item, path, lines, values: env, stored, isMissing: !readFile(path) });
     for (const [name, value] of stored ?? []) env.set(name, value);
-    onFile?.({ node: item, path, names: [...env.keys()].filter((name) => env.get(name) !== earlier.get(name)), variables: read });
   }
   for (const [name, value] of own) {
     if (value === undefined) env.delete(name);
@@ -56,18 +56,21 @@ interface EnvFileUse {
   readonly node: Node;
   readonly path: string;
   /** The variables that the file sets. */
-  readonly names: readonly string[];
-  /** The variables that its values refer to. */
-  readonly variables: ReadonlySet<string>;
+  readonly lines: ReadonlyMap<string, EnvLine>;
+  /** The values after this file. */
+  readonly values: ReadonlyMap<string, string>;
+  /** The stored variables that are passed on with it. */
+  readonly stored?: Project["stored"];
+  readonly isMissing?: boolean;
 }
 
 export function labelsOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): ReadonlyMap<string, Label> {
   const texts = new Map<string, string>();
   for (const item of itemsOf(field(service, "label_file"))) {
     const text = readText(project.readFile, pathOf(item), item);
-    const variables = new Set<string>();
-    parseEnvFile(pathOf(item), text, noting(variablesAt(item, project), variables), project.problems, false, texts);
-    onFile?.({ node: item, path: pathOf(item), names: [...texts.keys()], variables });
+    const lines = new Map<string, EnvLine>();
+    parseEnvFile(pathOf(item), text, variablesAt(item, project), project.problems, false, texts, lines);
+    onFile?.({ node: item, path: pathOf(item), lines, values: texts });
   }
   const position = field(service, "label_file") ?? service;
   const labels = new Map([...texts].map(([name, text]) => [name, { text, position }]));

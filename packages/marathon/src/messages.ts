@@ -151,6 +151,8 @@ export interface ApiRequestEvent {
   readonly remoteAddress: string;
   /** The authenticated principal. */
   readonly principal?: string | undefined;
+  /** For a rollback: the stored variables that it may have to write into definitions, by their stored names. */
+  readonly variableValues?: Readonly<Record<string, string>> | undefined;
   /** For an enforced change: what its uploads would destroy. The server process has asked the agents. */
   readonly uploadChecks?: UploadChecks | undefined;
   readonly drainFacts?: DrainFacts | undefined;

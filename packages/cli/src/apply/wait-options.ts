@@ -17,6 +17,10 @@ export function addForceOption(command: Command): Command {
 export function addConsentOptions(command: Command): Command {
   return command
     .option("--accept-data-loss", "proceed even if a service would lose files or no longer see its data")
+    .option(
+      "--accept-other-values",
+      "proceed even if secrets or variables would get other values than the project's current ones",
+    )
     .option("--accept-open-access", "proceed even if a route would lose an access rule");
 }
 

@@ -1,6 +1,7 @@
 /** Gives the Compose reader the environment of the command, its env files, and access to other files. */
-import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
-import { basename } from "node:path";
+import { spawnSync } from "node:child_process";
+import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
 import type { ComposeInput } from "@mesolite/compose";
 import { CommandError } from "../report.ts";
@@ -10,7 +11,7 @@ import type { ProjectOptions } from "./project-options.ts";
 const maxFileBytes = 4 * 2 ** 20;
 const tooLarge = `it is larger than ${maxFileBytes / 2 ** 20} MiB`;
 
-type Sources = Pick<ComposeInput, "environment" | "envFiles" | "readFile">;
+type Sources = Pick<ComposeInput, "environment" | "envFiles" | "readFile" | "isCommitted">;
 
 /** A command converts its project several times, but a pipe such as `--env-file <(sops -d live.env)` can be read only once. */
 const ofCommands = new WeakMap<ProjectOptions, Sources>();
@@ -22,9 +23,23 @@ export function variableSourcesOf(options: ProjectOptions): Sources {
   const envFiles = (options.envFile ?? process.env["COMPOSE_ENV_FILES"]?.split(",") ?? []).filter((file) => file !== "");
   const origin = options.envFile ? "--env-file" : "COMPOSE_ENV_FILES";
   const contents = new Map(envFiles.map((file) => [file, ok(readEnvFile(file, origin))]));
-  const sources: Sources = { environment: process.env, envFiles, readFile: (path) => contents.get(path) ?? readFile(path) };
+  const committed = new Map<string, boolean>();
+  const sources: Sources = {
+    environment: process.env,
+    envFiles,
+    readFile: (path) => contents.get(path) ?? readFile(path),
+    isCommitted: (path) => committed.get(path) ?? committed.set(path, isCommitted(path)).get(path)!,
+  };
   ofCommands.set(options, sources);
   return sources;
+}
+
+/** Git tags a tracked file with H, and lists it again if it was modified. A link counts as the file that it points to. */
+function isCommitted(path: string): boolean {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
+  const file = realpathSync(path);
+  const args = ["--literal-pathspecs", "ls-files", "-v", "--cached", "--modified", "--", basename(file)];
+  return /^H .*\n$/.test(spawnSync("git", args, { cwd: dirname(file), encoding: "utf8", timeout: 10_000 }).stdout);
 }
 
 function readEnvFile(path: string, origin: string): Uint8Array {

@@ -1,4 +1,4 @@
-import { posix } from "node:path";
+import { dirname, posix, resolve } from "node:path";
 import type { Project } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
 import { type ComposeInput, outlineProject, type ProjectOutline } from "@mesolite/compose";
@@ -26,7 +26,7 @@ export async function withStored(
   try {
     const file = input.files.map((one) => one.file).join(" + ");
     const { id, sources, ...known } = await lookUp(file, outline.value, input.parentGroup, marathon);
-    const completed = { ...input, ...known };
+    const completed = withoutIgnoredFile({ ...input, ...known });
     if (!sources) return completed;
     const recorded = withRecordedSources(completed, defaultFiles, id, sources);
     // The recorded files can have another name for the project than the one that has selected it.
@@ -39,6 +39,13 @@ export async function withStored(
     checkFiles();
     throw error;
   }
+}
+
+/** With `--env-file /dev/null`, the stored variables replace the project's `.env` also in `env_file`. */
+function withoutIgnoredFile(input: ComposeInput): ComposeInput {
+  const { files, projectDirectory = dirname(files[0].file), envFiles, stored, readFile } = input;
+  if (!stored?.size || !envFiles?.includes("/dev/null")) return input;
+  return { ...input, readFile: (path) => (resolve(path) === resolve(projectDirectory, ".env") ? undefined : readFile(path)) };
 }
 
 async function lookUp(

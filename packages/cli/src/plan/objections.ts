@@ -10,6 +10,7 @@ export interface ConsentOptions {
   readonly acceptOpenAccess?: boolean | undefined;
   readonly acceptOtherFiles?: boolean | undefined;
   readonly acceptOutdatedCheckout?: boolean | undefined;
+  readonly acceptOtherValues?: boolean | undefined;
   readonly removeOrphans?: boolean | undefined;
 }
 
@@ -22,6 +23,7 @@ export function consentsOf(options: ConsentOptions): readonly Consent[] {
     removal: options.removeOrphans,
     openAccess: options.acceptOpenAccess,
     otherFiles: options.acceptOtherFiles,
+    otherValues: options.acceptOtherValues,
     outdatedCheckout: options.acceptOutdatedCheckout,
   };
   return (Object.keys(given) as Consent[]).filter((consent) => given[consent]);

@@ -4,6 +4,11 @@ import type { Plan, SecretPlan } from "@mesolite/api";
 export function secretLines(secret: SecretPlan): readonly string[] {
   const { name, change, changedAt = "", changedBy, earlierVersion, otherApps } = secret;
   const set = `${changedBy ?? "was"} set on ${changedAt.slice(0, 16).replace("T", " at ")} UTC`;
+  if (secret.hasOtherSupplier)
+    return [
+      `Secret ${name}: your copy differs and is NOT USED, because the value that ${set} came from elsewhere`,
+      `  To replace that value, add --accept-other-values, or run "mesolite secret set ${name}"`,
+    ];
   const texts: Readonly<Record<SecretPlan["change"], string>> = {
     create: "new",
     update: `a new value replaces the one that ${set}`,

@@ -52,7 +52,13 @@ export function* dryRunChange(
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
   const secrets = preview && new Map([...state.secrets, ...preview.secrets.map((secret) => [secret.name, secret] as const)]);
   const then = secrets ? { ...now, state: { ...now.state, secrets } } : now;
-  const reviewed: ReviewedChange = { state: now.state, update: update.value, projects, canView: viewOf(state, request) };
+  const reviewed: ReviewedChange = {
+    state: now.state,
+    update: update.value,
+    projects,
+    canView: viewOf(state, request),
+    principal: request.principal,
+  };
   return {
     roles: [...new Set(launched)],
     uploads: uploadLookups(now.state, plan),

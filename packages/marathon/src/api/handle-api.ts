@@ -13,6 +13,8 @@ import type { ApiRequest, Params, PendingExplanation, Simulate } from "./request
 import type { Route } from "./routes.ts";
 import { findUnknownFields, needsBody } from "./unknown-fields.ts";
 import { warningHeader } from "./warning-header.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { rollbackValuesOf } from "./variables.ts";
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
 export type ApiResult =
@@ -64,6 +66,8 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   if (pinned?.ok === false) return immediate(state, pinned.error);
   const sealed = route.sealBody?.(params, body.value, request.seal, state);
   if (sealed?.ok === false) return immediate(state, sealed.error);
+  const isRollback = "change" in route && (path.endsWith("/rollback") || Object.hasOwn(Object(body.value) as object, "version"));
+  const variableValues = isRollback ? rollbackValuesOf(state, absoluteId(params[0] ?? ""), request.seal) : undefined;
   const event: ApiRequestEvent = {
     kind: "apiRequest",
     requestId,
@@ -73,6 +77,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     body: sealed ? sealed.value : body.value,
     remoteAddress,
     principal,
+    ...(variableValues && { variableValues }),
     ...(request.drainFacts && { drainFacts: request.drainFacts }),
   };
   const unknownFields = findUnknownFields(method, path, body.value);

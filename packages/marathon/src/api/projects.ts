@@ -36,8 +36,9 @@ export const getProject: Read = (state, [path = ""], request) => {
 function projectJson(state: MarathonState, project: StoredProject, canView: CanView): Project {
   const services = project.services.filter(canView);
   const [release, expiry] = [releasesOf(state, project.id).at(-1), state.projects.expiries.get(project.id)];
+  const { suppliers: _suppliers, filledFields: _filledFields, ...record } = project;
   return {
-    ...project,
+    ...record,
     services,
     stopped: services.filter((appId) => state.projects.stopped.get(appId)),
     release: release && releaseJson(release, canView),

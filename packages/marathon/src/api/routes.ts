@@ -55,6 +55,7 @@ import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } f
 import { listQueue, resetQueueDelay } from "./queue.ts";
 import { planRebalance } from "./rebalance-plan.ts";
 import { cancelMoves, listMoves, startMoves } from "./rebalance.ts";
+import { withRecordedValues } from "./release-values.ts";
 import { createRelease, listReleases, rollBackRelease, sealRelease } from "./releases.ts";
 import type { Change, Explain, Params, Preview, Read, Simulate, Write } from "./request.ts";
 import { getRunQueue } from "./run-queue.ts";
@@ -202,7 +203,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   unprotectProject: { write: unprotectProject },
   listVariables: { read: listVariables },
   changeVariables: { write: changeVariables, sealBody: sealVariables },
-  createRelease: { change: createRelease, sealBody: sealRelease },
+  createRelease: { change: withRecordedValues(createRelease), sealBody: sealRelease },
   listReleases: { read: listReleases },
   rollBackRelease: { change: rollBackRelease },
   listDeployments: { read: listDeployments },

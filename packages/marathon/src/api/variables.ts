@@ -3,12 +3,13 @@ import { type Variable, variableChangeSchema, type VariableList } from "@mesolit
 import { err, ok } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { forgetSecret, storeSecret } from "../deployments/settle-secrets.ts";
-import type { SealedValue, StoredSecret } from "../model/stored-secret.ts";
+import type { SealedValue, SecretSeal, StoredSecret } from "../model/stored-secret.ts";
 import { storedNameOf, variablesOf } from "../model/variables.ts";
 import { type Caller, forbidden } from "../permissions/permissions.ts";
 import type { Forbidden, Refusal } from "../refusal.ts";
 import { absoluteId, parentId } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
+import { currentHistoryOf, filledFieldsOf } from "../secrets/keep-variables.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Read, Write } from "./request.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
@@ -42,6 +43,27 @@ export const listVariables: Read = (state, [path = ""], request) => {
   }
   return json<VariableList>({ variables, mayChange });
 };
+
+/**
+ * Decrypts the variables that earlier definitions have had in their environment. Such values are plaintext in the core anyway.
+ * @param id the project, or one of its services
+ */
+export function rollbackValuesOf(
+  state: MarathonState,
+  id: string,
+  seal: SecretSeal | undefined,
+): Record<string, string> | undefined {
+  const project = state.projects.get(id) ?? state.projects.of(id);
+  if (!project) return undefined;
+  const history = currentHistoryOf(state, project.id);
+  const known = project.services.flatMap((appId) => filledFieldsOf(appId, state.origins.get(appId)?.source, history));
+  const names = new Set([...known, ...(project.filledFields ?? [])].flatMap(({ variable, isCopy }) => (isCopy ? variable : [])));
+  const values = [...variablesOf(state.secrets.values(), project.id)].flatMap(([name, { record }]) => {
+    const bytes = names.has(name) ? seal?.decrypt?.(record.sealed, record.name) : undefined;
+    return bytes ? [[record.name, decodeUtf8(bytes)] as const] : [];
+  });
+  return values.length > 0 ? Object.fromEntries(values) : undefined;
+}
 
 export const sealVariables: SealBody = ([path = ""], body, seal, state) => {
   const rejected = (message: string): ReturnType<SealBody> => err(refusalResponse({ kind: "unprocessable", message }));

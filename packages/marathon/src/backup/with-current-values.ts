@@ -4,7 +4,8 @@ import { earlierValueOf, type StoredEarlierValue, versionOf } from "../model/ear
 import type { StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { parentId } from "../runspec/path-id.ts";
-import { type VariableHistory, variableHistoryOf, withDeployedVariables } from "../secrets/keep-variables.ts";
+import { filledFieldsOf, type VariableHistory, variableHistoryOf, withDeployedVariables } from "../secrets/keep-variables.ts";
+import type { StoredProject } from "../state/project-state.ts";
 import type { ReleaseRecord } from "../state/release-state.ts";
 import type { ServiceOrigin } from "../state/service-origins.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -32,6 +33,10 @@ export function withCurrentValues(current: Contents, backup: Contents, nowMs: nu
     if (!result.has(storeKeys.earlierValue(value))) put(storeKeys.earlierValue(value), value);
   }
   for (const { name } of secrets) result.set(storeKeys.secret(name), current.get(storeKeys.secret(name))!);
+  for (const { id, suppliers } of records<StoredProject>(current, storeKeys.project("/"))) {
+    const saved = read<StoredProject>(backup, storeKeys.project(id));
+    if (saved && suppliers) put(storeKeys.project(id), { ...saved, suppliers });
+  }
 
   const releases = records<ReleaseRecord>(backup, "group-releases/").toSorted((a, b) => a.number - b.number);
   const histories = new Map<string, VariableHistory>();
@@ -44,7 +49,8 @@ export function withCurrentValues(current: Contents, backup: Contents, nowMs: nu
       const own = releases.filter(({ groupId }) => groupId === project);
       histories.set(project, variableHistoryOf(project, secrets, earlier, own));
     }
-    const { app, kept } = withDeployedVariables(saved, deployed, source, histories.get(project)!);
+    const history = histories.get(project)!;
+    const { app, kept } = withDeployedVariables(saved, history, { deployed, fields: filledFieldsOf(id, source, history) });
     if (kept.length > 0) for (const key of [storeKeys.app(id), storeKeys.version(id, app.version)]) put(key, app);
   }
   return result;

@@ -2,43 +2,52 @@ import { isComposeService, isSameJson } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { parentId } from "../runspec/path-id.ts";
 import type { RootDraft } from "../runspec/root.ts";
-import { type VariableHistory, variableHistoryOf, withDeployedVariables } from "../secrets/keep-variables.ts";
+import { currentHistoryOf, filledFieldsOf, type VariableHistory, withDeployedVariables } from "../secrets/keep-variables.ts";
 import type { Sliced } from "../slices.ts";
-import { topGroupOf } from "../state/earlier-values.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+
+export interface KeptVariables {
+  /** The variables that the earlier definitions had with another value. */
+  readonly keptVariables: readonly string[];
+  /** By app ID, the variables whose earlier values return nevertheless. */
+  readonly outdatedVariables: ReadonlyMap<string, readonly string[]>;
+}
 
 /**
  * Makes a rollback keep the stored variables of the last release that succeeded, as it keeps secrets.
- * @returns the names of those that the earlier definitions had with another value
+ * @param values the current values by their stored names, for the fields that this release lacks
  */
-export function* keepDeployedVariables(state: MarathonState, draft: RootDraft): Sliced<readonly string[]> {
+export function* keepDeployedVariables(
+  state: MarathonState,
+  draft: RootDraft,
+  values: Readonly<Record<string, string>> = {},
+): Sliced<KeptVariables> {
   const { version } = draft;
   const histories = new Map<string, VariableHistory>();
   const names = new Set<string>();
+  const outdatedVariables = new Map<string, readonly string[]>();
   for (const [id, { after }] of Object.entries(draft.apps.changes())) {
     if (!after || !isComposeService(after)) continue;
     const project = parentId(id);
     const release = state.releases.of(project).findLast(({ outcome }) => outcome === "succeeded");
-    const deployed = release?.content.apps.find((app) => app.id === id);
-    if (!release || !deployed) continue;
+    if (!release) continue;
     const versionInfo = originalVersionOf(state, after, version);
     if (versionInfo.lastConfigChangeAt >= release.version) continue;
-    if (!histories.has(project)) {
-      const earlier = state.earlierValues.ofGroup(topGroupOf(id.slice(1))).flat();
-      histories.set(project, variableHistoryOf(project, state.secrets.values(), earlier, state.releases.of(project)));
-    }
-    const { app, kept } = withDeployedVariables(
-      { ...after, versionInfo },
-      deployed,
-      state.origins.get(id)?.source,
-      histories.get(project)!,
-    );
+    const history = histories.get(project) ?? currentHistoryOf(state, project);
+    histories.set(project, history);
+    const { app, kept, outdated } = withDeployedVariables({ ...after, versionInfo }, history, {
+      fields: filledFieldsOf(id, state.origins.get(id)?.source, history, state.projects.get(project)?.filledFields),
+      deployed: release.content.apps.find((one) => one.id === id),
+      deployedAt: release.version,
+      values,
+    });
+    if (outdated.length > 0) outdatedVariables.set(id, outdated);
     if (kept.length > 0)
       draft.apps.set(id, { ...app, version, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } });
     for (const name of kept) names.add(name);
     yield 1;
   }
-  return [...names];
+  return { keptVariables: [...names], outdatedVariables };
 }
 
 /** Some rollbacks have already given the earlier definition a new time. */

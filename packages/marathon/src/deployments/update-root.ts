@@ -45,7 +45,7 @@ import { deferIsolation, inheritedIsolation } from "./deferred-isolation.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { followCopies, interruptedCopies, interruptionRefusal } from "./follow-copies.ts";
 import { addImpliedRestarts } from "./implied-restarts.ts";
-import { keepDeployedVariables } from "./keep-deployed-variables.ts";
+import { keepDeployedVariables, type KeptVariables } from "./keep-deployed-variables.ts";
 import { planDeployment } from "./plan.ts";
 import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
 import { cancelDeployment, detachApps, removeDeployment, startDeployment } from "./run-deployments.ts";
@@ -141,7 +141,8 @@ export interface PreparedUpdate {
   /** The copies of other deployments that the update cancels. */
   readonly interrupted: readonly ReleaseCopy[];
   /** The stored variables that a rollback does not return to their earlier values. */
-  readonly keptVariables: readonly string[];
+  readonly keptVariables: KeptVariables["keptVariables"];
+  readonly outdatedVariables: KeptVariables["outdatedVariables"];
 }
 
 interface EncodedDeployment {
@@ -159,7 +160,9 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   if (!edited.ok) return edited;
   const unknown = yield* restoreHiddenValues(draft);
   const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
-  const keptVariables = isBackward ? yield* keepDeployedVariables(state, draft) : [];
+  const variables = isBackward
+    ? yield* keepDeployedVariables(state, draft, options.by === "marathon" ? undefined : options.by.variableValues)
+    : { keptVariables: [], outdatedVariables: new Map() };
   yield* followCopies(state, draft, options.isRestore === true);
   const deferred = yield* deferIsolation(state, draft, options.isolateLater ?? []);
   const named = newApps(draft).map(({ id }) => id);
@@ -238,7 +241,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const { removal, by } = options;
   const obstacle = removal?.withVolumes && by !== "marathon" && removalRefusal(state, by, removal, change);
   if (obstacle) return err(obstacle);
-  const update = { deployment, after, removal, isRestore: options.isRestore === true, copies, interrupted, keptVariables };
+  const update = { deployment, after, removal, isRestore: options.isRestore === true, copies, interrupted, ...variables };
   if (now.isDryRun) return ok({ ...update, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;

@@ -9,6 +9,7 @@ import { lostFiles } from "./lost-files.ts";
 import { openedAccess } from "./opened-access.ts";
 import { foreignMembers, servicesFromOtherFiles } from "./other-files.ts";
 import { otherSources, outdatedCheckouts } from "./other-sources.ts";
+import { otherValues } from "./other-values.ts";
 import { renamedProjects } from "./renamed-project.ts";
 import type { Rule } from "./reviewed-change.ts";
 import { unsetVariables } from "./variables.ts";
@@ -17,6 +18,7 @@ const rules: readonly Rule[] = [
   // An old commit, a wrong file or a missing variable often causes the other objections, so these come first.
   outdatedCheckouts,
   otherSources,
+  otherValues,
   unsetVariables,
   foreignMembers,
   servicesFromOtherFiles,

@@ -14,6 +14,7 @@ export interface ReviewedChange {
   readonly update: PreparedUpdate;
   readonly projects: Projects;
   readonly canView: CanView;
+  readonly principal?: string | undefined;
   readonly uploadChecks?: UploadChecks | undefined;
 }
 

@@ -5,16 +5,15 @@ import { differencesOf } from "../dry-run/differences.ts";
 import type { App } from "../runspec/app/app.ts";
 import { textsOf } from "../runspec/app/map-texts.ts";
 import { parentId } from "../runspec/path-id.ts";
+import { currentHistoryOf } from "../secrets/keep-variables.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReviewedChange, Rule } from "./reviewed-change.ts";
 
-export const unsetVariables: Rule = function* ({ state, update, projects }) {
+export const unsetVariables: Rule = function* (change) {
+  const { state, update, projects } = change;
   const found: Objection[] = [];
-  for (const [groupId, { services, differingVariables: differing = [] }] of projects) {
-    if (differing.length > 0) {
-      const text = `${groupId} has another stored value for ${differing.join(", ")} than your shell or .env file. To deploy the stored values, unset yours, or ignore the file with --env-file /dev/null. To change a stored value, run "mesolite env set NAME -p ${groupId}".`;
-      found.push({ code: "variableDiffers", id: groupId, text });
-    }
+  for (const [groupId, { services }] of projects) {
+    const stored = currentHistoryOf(state, groupId).variables;
     const missing = { variable: new Set<string>(), file: new Set<string>() };
     const known = state.origins.ofGroup(groupId).flatMap(({ source }) => source?.inputs ?? []);
     const setInProject = new Set(known.flatMap((input) => (input.state === "set" ? input.name : [])));
@@ -30,7 +29,14 @@ export const unsetVariables: Rule = function* ({ state, update, projects }) {
         );
       for (const input of inputs.filter((one) => one.state === "unset")) {
         const was = recorded.get(input.name);
-        if (was ? was === "set" : setInProject.has(input.name) || losesValue(input)) missing[input.kind].add(input.name);
+        // The stored variables can have taken the place of `.env`.
+        const isLost =
+          input.name === ".env" && stored.size > 0
+            ? removedFromFile(change, id, input.name, stored).length > 0
+            : was
+              ? was === "set"
+              : setInProject.has(input.name) || losesValue(input);
+        if (isLost) missing[input.kind].add(input.name);
         yield 0.1 + lost.length / 100;
       }
       yield 1;
@@ -49,6 +55,28 @@ export const unsetVariables: Rule = function* ({ state, update, projects }) {
   }
   return found;
 };
+
+/**
+ * Returns the environment variables that a service has from a file of `env_file`, and would lose.
+ * @param stored includes the deleted variables, which are meant to vanish
+ */
+export function removedFromFile(
+  { state, update }: ReviewedChange,
+  id: string,
+  file: string,
+  stored: ReadonlyMap<string, unknown>,
+): readonly string[] {
+  const { before, after } = update.deployment.plan.change.apps[id] ?? {};
+  if (!before || !after) return [];
+  const recorded = state.projects.get(parentId(id))?.suppliers?.values;
+  const fields = new Set(
+    recorded?.flatMap(({ name, envFile }) => (envFile === file ? `/env/${name}` : [])) ??
+      state.origins.get(id)?.source?.maskedFields,
+  );
+  return Object.keys(before.env).filter(
+    (name) => fields.has(`/env/${name}`) && !Object.hasOwn(after.env, name) && !stored.has(name),
+  );
+}
 
 /** Returns the fields of a service that have, or have had, a value from a variable. */
 export function maskedFieldsOf(state: MarathonState, app: App, inputs: readonly ServiceInput[]): readonly string[] {
@@ -83,7 +111,7 @@ export function masked(
   );
 }
 
-function touches(fields: readonly string[], path: string): boolean {
+export function touches(fields: readonly string[], path: string): boolean {
   const contains = (outer: string, inner: string): boolean =>
     inner.startsWith(outer) && /^($|[/(])/.test(inner.slice(outer.length));
   return fields.some((field) => contains(field, path) || contains(path, field));

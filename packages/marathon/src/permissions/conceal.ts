@@ -9,6 +9,8 @@ type AclState = Pick<MarathonState, "config">;
 export interface Requester extends Caller {
   readonly path?: string;
   readonly body?: unknown;
+  /** As in `ApiRequestEvent`. */
+  readonly variableValues?: Readonly<Record<string, string>> | undefined;
 }
 
 /**

@@ -22,21 +22,28 @@ export interface SentSecret {
   readonly isInitial?: boolean | undefined;
   /** Whether the value is a part of the project's definition, and so follows its files back to an earlier value. */
   readonly isDefined?: boolean | undefined;
+  /** Whether another client has supplied the stored value. */
+  readonly isFromOtherSupplier?: boolean | undefined;
 }
 
 export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf(state: MarathonState, { name, value, isInitial, isDefined }: SentSecret): SecretPlan["change"] {
-  const { secrets, reencryptions } = state;
+export function secretChangeOf(state: MarathonState, sent: SentSecret): SecretPlan["change"] {
+  const [{ secrets, reencryptions }, { name, value, isInitial, isDefined }] = [state, sent];
   const stored = secrets.get(name);
   if (!value || (isInitial && stored)) return "refresh";
   if (!stored) return "create";
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
   if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
   if (isDefined && stored.release !== undefined) return "update";
-  return value.earlierVersion !== undefined || stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
+  return sent.isFromOtherSupplier || isOutOfDate(state, sent) ? "keep" : "update";
+}
+
+function isOutOfDate({ secrets, reencryptions }: MarathonState, { name, value }: SentSecret): boolean {
+  const sameAs = reencrypted(reencryptions.get(name), value?.sameAs);
+  return value?.earlierVersion !== undefined || secrets.get(name)?.rotatedOut?.some((sealed) => sealed === sameAs) === true;
 }
 
 /** Returns the pending value of an earlier release, if the request has the same. */
@@ -59,7 +66,9 @@ export function* restartUsers(
       const [apps, otherApps]: [string[], string[]] = [[], []];
       const change = secretChangeOf(state, one);
       const earlierVersion = change === "keep" ? one.value?.earlierVersion : undefined;
-      return [one.name, { name: one.name, change, changedAt: valueSince, changedBy, earlierVersion, apps, otherApps }];
+      const hasOtherSupplier = (change === "keep" && !isOutOfDate(state, one)) || undefined;
+      const plan = { name: one.name, change, changedAt: valueSince, changedBy, earlierVersion, hasOtherSupplier };
+      return [one.name, { ...plan, apps, otherApps }];
     }),
   );
   const resent = new Map(sent.map((one) => [one.name, resentValue(state, one)]));

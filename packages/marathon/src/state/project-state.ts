@@ -1,12 +1,16 @@
 import type { ProjectRecord } from "@mesolite/api";
 import { isComposeService, isSameJson } from "@mesolite/base";
+import type { FilledField, Suppliers } from "../model/project-values.ts";
 import { scheduleSettings } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { byParent, type RootChange } from "../runspec/root.ts";
 import { storeKeys } from "../store-keys.ts";
 
-export type StoredProject = ProjectRecord;
+export interface StoredProject extends ProjectRecord {
+  readonly suppliers?: Suppliers | undefined;
+  readonly filledFields?: readonly FilledField[] | undefined;
+}
 
 /** The fields that requests set. The others follow from the apps. */
 export type ProjectSettings = Partial<StoredProject> & { readonly id?: never; readonly services?: never };
