@@ -22,7 +22,7 @@ const commands = {
     inside() { docker-compose exec -T "$1" sh -c "$2"; }
     once() { docker-compose run --rm --no-deps -T "$@"; }
     down() { docker-compose --profile '*' down --volumes --timeout 1 >&2; }`,
-  mesolite: `up() { mesolite apply --timeout 180secs "$@" >&2; }
+  mesolite: `up() { mesolite apply --accept-other-files --timeout 180secs "$@" >&2; }
     reload() { :; }
     inside() { mesolite exec "/team/$PROJECT/$1" -- sh -c "$2"; }
     once() { app=$1; shift; mesolite run --app "/team/$PROJECT/$app" -- "$@"; }

@@ -9,6 +9,7 @@ import { convertCompose } from "../../packages/compose/src/index.ts";
 import { condaPrograms } from "../support/conda.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
+import "../support/seed.ts";
 
 onMachineWith("micromamba");
 
@@ -26,6 +27,7 @@ const sources = fc.record({
   base: sometimes(inFile),
   override: sometimes(inFile),
 });
+type Sources = typeof sources extends fc.Arbitrary<infer Value> ? Value : never;
 
 test("a project has the name that Compose gives it", async () => {
   const program = join(condaPrograms("docker-compose", "5.5.1"), "docker-compose");
@@ -52,12 +54,14 @@ test("a project has the name that Compose gives it", async () => {
       ...(option === undefined ? [] : [`--project-name=${option}`]),
     ];
     const compose = spawnSync(program, [...options, "config", "--format=json"], { cwd, env: environment, encoding: "utf8" });
-    expect(compose.status, compose.stderr).toBe(0);
-    const { name, services } = JSON.parse(compose.stdout) as { name: string; services: { web: typeof web } };
     const { project } = convertCompose({ files, workingDirectory: cwd, projectName: option, environment, envFiles, readFile });
-    expect(project?.group.apps[0]?.["env"]).toEqual(services.web.environment);
+    expect(project !== undefined, compose.stderr).toBe(compose.status === 0);
+    if (!project) return;
+    const { name, services } = JSON.parse(compose.stdout) as { name: string; services: { web: typeof web } };
+    expect(project.group.apps[0]?.["env"]).toEqual(services.web.environment);
     // An ID allows other characters than a name.
-    expect(project?.group.id.replace(/[^a-z\d]/g, "")).toBe(name.replace(/[^a-z\d]/g, ""));
+    expect(project.group.id.replace(/[^a-z\d]/g, "")).toBe(name.replace(/[^a-z\d]/g, ""));
   });
-  await fc.assert(property, { numRuns: 60, endOnFailure: true });
+  const empty = { directory: "shop", base: "${UNSET}" } as Sources;
+  await fc.assert(property, { examples: [[empty]], numRuns: 60, endOnFailure: true });
 });

@@ -112,7 +112,7 @@ networks: { front-tier: , back-tier: }`,
     },
     steps: `up; inside redis 'redis-cli exists votes'
       inside front 'timeout 3 redis-cli -h redis ping || echo closed'
-      up --profile seed; sleep 10; up; inside redis 'redis-cli mget workers votes'`,
+      up --profile seed; sleep 10; up --profile ''; inside redis 'redis-cli mget workers votes'`,
     prints: ["0", "closed", "2", "1"],
   },
   {
@@ -260,7 +260,7 @@ services:
     },
     steps: `up --profile debug; inside app 'echo $STAGE $COLOR $PWD $(id -u) $(cat /motd)'; inside debug 'echo untouched > /mark'
       soon inside app 'redis-cli -h cache config get databases'
-      cd common; up --env-file ../live.env; inside app 'echo $STAGE'; inside debug 'cat /mark'`,
+      cd common; up --env-file ../live.env --profile ''; inside app 'echo $STAGE'; inside debug 'cat /mark'`,
     prints: ["development blue /tmp 33 welcome", "databases", "3", "production", "untouched"],
   },
   {
