@@ -119,7 +119,9 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
   const nameNode = documents.map((tree) => field(tree, "name")).findLast((node) => node && textOf(node) !== "");
   const written =
     selected?.replace(/^\/(.*\/)?/, "") ??
-    ((nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) || basename(directory));
+    (nameNode ? interpolate(textOf(nameNode), given, nameNode, problems) : basename(directory));
+  // The directory's name would be that of another copy, such as production.
+  if (nameNode && written === "") throw new InvalidValue(nameNode, "the name is empty; set its variable, or use --project-name");
   // Compose rejects a selected name that is not in its normal form. The ID has more characters, and comes from `written`.
   const name =
     (selected === undefined &&
