@@ -7,6 +7,7 @@
  * `ageMs`, the agent also finds out whether the copy was written in that time, or is written later.
  *
  * `POST /volumes/host-paths` takes a list of {@link HostPathQuery}, and returns those whose data the agent has.
+ * `POST /volumes/directory` takes a {@link DirectoryQuery}, and returns `hasFiles`, which is false if the directory is missing or empty.
  */
 import type { DockerSpec } from "./container.ts";
 
@@ -16,6 +17,12 @@ export interface VolumeLocation {
   readonly persistenceId: string;
   /** Set if a backup or an export reads this directory of the machine instead. */
   readonly hostPath?: string | undefined;
+}
+
+export interface DirectoryQuery {
+  readonly volume: VolumeLocation;
+  /** Starts with a slash, which stands for the root of the volume. */
+  readonly path: string;
 }
 
 export interface HostPathQuery {

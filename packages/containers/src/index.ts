@@ -49,6 +49,7 @@ export { ProcessContainerizer, type ProcessContainerizerOptions } from "./proces
 export { type PauseWatchdog, startPauseWatchdog } from "./pause-watchdog/pause-watchdog.ts";
 export { withPauses } from "./pauses.ts";
 export { isAccessGroup } from "./sandbox/access-group.ts";
+export { hasFilesAt } from "./sandbox/directory-handle.ts";
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";
 export { withDecryptedSecrets, type SecretOptions } from "./secrets/decrypt-secrets.ts";
 export * from "./scripted/index.ts";

@@ -1,4 +1,4 @@
-import type { CopyTransfer, HostPathQuery, Transfer, TransferRequest, UploadQuery } from "@mesolite/base";
+import type { CopyTransfer, DirectoryQuery, HostPathQuery, Transfer, TransferRequest, UploadQuery } from "@mesolite/base";
 import { HttpError } from "@mesolite/net";
 
 /** Returns the path of the first invalid field. Unknown fields are allowed, because Marathon may be newer than the agent. */
@@ -101,6 +101,12 @@ export function parseUploadQuery(body: Uint8Array): UploadQuery {
   const hash = is((value) => typeof value === "string" && /^[\da-f]{64}$/.test(value));
   const uri = is((value) => typeof value === "string" && /^(artifact|https?):\/\/.*\/[\da-f]{64}$/.test(value));
   return parse(body, object({ volume: location, uri, earlier: optional(list(hash)), index: optional(hash) }));
+}
+
+/** @throws HttpError */
+export function parseDirectoryQuery(body: Uint8Array): DirectoryQuery {
+  const path = is((value) => typeof value === "string" && value.startsWith("/") && !value.split("/").includes(".."));
+  return parse(body, object({ volume: readable, path }));
 }
 
 /** @throws HttpError */

@@ -1,9 +1,15 @@
 import { errorMessage } from "@mesolite/base";
-import type { Launching } from "@mesolite/containers";
+import { hasFilesAt, type Launching } from "@mesolite/containers";
 import { type Acls, refusalText } from "@mesolite/http-api";
 import { type Handler, HttpError, type HttpRequest, jsonResponse, taken } from "@mesolite/net";
 import type { guardedApp } from "@mesolite/service";
-import { parseCopyTransfer, parseHostPathQueries, parseTransferRequest, parseUploadQuery } from "./parse-transfer.ts";
+import {
+  parseCopyTransfer,
+  parseDirectoryQuery,
+  parseHostPathQueries,
+  parseTransferRequest,
+  parseUploadQuery,
+} from "./parse-transfer.ts";
 import type { Transfers } from "./transfers.ts";
 
 interface TransferAccess {
@@ -59,6 +65,14 @@ export function addTransferRoutes(app: ReturnType<typeof guardedApp>, transfers:
     for (const query of parseHostPathQueries(await request.readBody(maxBodyBytes)))
       if (await transfers.hasHostData(query)) present.push(query);
     return jsonResponse(present);
+  });
+  route("POST", "directory", async (request) => {
+    const { volume, path } = parseDirectoryQuery(await request.readBody(maxBodyBytes));
+    try {
+      return jsonResponse({ hasFiles: await hasFilesAt(transfers.directoryOf(volume), path.split("/").filter(Boolean)) });
+    } catch (error) {
+      throw new HttpError(503, errorMessage(error));
+    }
   });
   route("POST", "grants", async (request) => ({
     status: 200,

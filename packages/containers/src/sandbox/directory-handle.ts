@@ -3,7 +3,7 @@
  * each entry once, without following links, and then addresses it through its file descriptor.
  */
 import { constants } from "node:fs";
-import { chmod, chown, type FileHandle, mkdir, open } from "node:fs/promises";
+import { chmod, chown, type FileHandle, mkdir, open, opendir } from "node:fs/promises";
 
 export interface Owner {
   readonly uid: number;
@@ -62,4 +62,19 @@ export async function makeBelow(
     if (isNew) await chmod(directory, mode); // Set the mode again, because mkdir applied the umask to it.
     await makeBelow(directory, rest, owner, mode, use);
   });
+}
+
+/** Returns false if the path below a directory is missing, or is an empty directory. A link counts as a file. */
+export async function hasFilesAt(directory: string, [name, ...rest]: readonly string[]): Promise<boolean> {
+  if (name === undefined) {
+    await using entries = await opendir(directory);
+    return (await entries.read()) !== null;
+  }
+  try {
+    return await withDirectory(`${directory}/${name}`, (stablePath) => hasFilesAt(stablePath, rest));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "ENOENT" || code === "ENOTDIR") return code === "ENOTDIR";
+    throw error;
+  }
 }

@@ -13,7 +13,7 @@ const concurrency = 8;
 const maxResponseBytes = 2 ** 16;
 
 /**
- * Asks the agents what the uploads of a change would destroy. Never rejects.
+ * Asks the agents what the uploads of a change would destroy, and whether the directories that it hides have files. Never rejects.
  * @param indexes the values of the query parameter `uploadIndex`
  */
 export async function checkUploads(
@@ -26,8 +26,8 @@ export async function checkUploads(
     if (performance.now() >= endMs) throw new Error("other volumes took too long");
     const address = await access.agentAddress(agentId);
     if (address === undefined) throw new Error("it is not connected");
-    const url = `${clusterUrl(address)}/volumes/files`;
-    const index = indexes.find((pair) => pair.startsWith(`${query.uri.slice(-64)}:`))?.slice(-64);
+    const url = `${clusterUrl(address)}/volumes/${"uri" in query ? "files" : "directory"}`;
+    const index = "uri" in query ? indexes.find((pair) => pair.startsWith(`${query.uri.slice(-64)}:`))?.slice(-64) : undefined;
     const { status, text } = await fetchText(url, {
       json: JSON.stringify({ ...query, index }),
       deadlineMs: Math.max(1, Math.ceil(endMs - performance.now())),
@@ -35,6 +35,7 @@ export async function checkUploads(
       authorization: agentAuthorization(access.authorization?.(), url),
     });
     if (status !== 200) throw new Error(text || `status ${status}`);
+    if (!("uri" in query)) return { kind: "listed", hasFiles: (JSON.parse(text) as { hasFiles?: unknown }).hasFiles !== false };
     const { conflicts, removals } = JSON.parse(text) as UploadLosses;
     return { kind: "compared", conflicts: listOf(conflicts), removals: listOf(removals) };
   };

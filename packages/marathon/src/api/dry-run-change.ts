@@ -23,6 +23,7 @@ import { type DryRun, type DryRunResponse, type Preemptions, withFixedResponse }
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
 import { findObjections, refusalOf } from "../objections/find-objections.ts";
+import { hiddenDataLookups } from "../objections/hidden-data.ts";
 import { type HasContent, missingContent, outages } from "../objections/outages.ts";
 import type { ReviewedChange } from "../objections/reviewed-change.ts";
 import { masked } from "../objections/variables.ts";
@@ -61,7 +62,7 @@ export function* dryRunChange(
   };
   return {
     roles: [...new Set(launched)],
-    uploads: uploadLookups(now.state, plan),
+    uploads: [...uploadLookups(now.state, plan), ...(yield* hiddenDataLookups(reviewed))],
     *respond(capacities, preemptions, uploadChecks) {
       const objections = [
         ...first,

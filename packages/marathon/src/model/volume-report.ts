@@ -25,8 +25,11 @@ export interface VolumeReport {
   readonly diskProblem?: string | undefined;
 }
 
-/** An agent's comparison of a new upload with a volume. */
-export type UploadCheck = ({ readonly kind: "compared" } & UploadLosses) | { readonly kind: "failed"; readonly reason: string };
+/** An agent's comparison of a new upload with a volume, or its report on a directory of a volume. */
+export type UploadCheck =
+  | ({ readonly kind: "compared" } & UploadLosses)
+  | { readonly kind: "listed"; readonly hasFiles: boolean }
+  | { readonly kind: "failed"; readonly reason: string };
 
 export type UploadChecks = Readonly<Record<string, UploadCheck>>;
 

@@ -1,6 +1,6 @@
 /** PostgreSQL cannot read the data of another major version. It then fails to start, or creates an empty database beside it. */
 import type { Objection } from "@mesolite/api";
-import { isComposeService, parseImageReference } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import { type DataMount, isShownBy } from "../runspec/app/data-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { byParent } from "../runspec/root.ts";
@@ -9,6 +9,7 @@ import { type ServiceData, serviceDataOf } from "../state/service-origins.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { healthOf, lastHealthy } from "../versions/version-health.ts";
+import { postgresVersionOf } from "./data-directories.ts";
 import { holdsData, removedServices } from "./hidden-data.ts";
 import type { Rule } from "./reviewed-change.ts";
 
@@ -36,15 +37,15 @@ export const databaseVersions: Rule = function* ({ state, update }) {
     // Migrations and scheduled services use the image for its client programs.
     if (!after || !isComposeService(after) || after.lifecycle === "once" || after.schedule) continue;
     const [{ id }, next] = [after, serviceDataOf(after)];
-    const version = versionOf(state, next);
+    const version = postgresVersionOf(state, next);
     if (version === undefined) continue;
     // A version that has never worked has left the data as it was.
     const proven = before && healthOf(state, before) === "never" && lastHealthy(state, id);
-    if (proven && versionOf(state, serviceDataOf(proven)) === version) continue;
+    if (proven && postgresVersionOf(state, serviceDataOf(proven)) === version) continue;
     const earlier = before
       ? [serviceDataOf(before)]
       : [...(leaving.get(parentId(id)) ?? []).map(serviceDataOf), ...removedServices(state, parentId(id))];
-    const versions = earlier.flatMap((old) => (inherits(state, next, old) ? (versionOf(state, old) ?? []) : []));
+    const versions = earlier.flatMap((old) => (inherits(state, next, old) ? (postgresVersionOf(state, old) ?? []) : []));
     yield earlier.length / 5;
     if (versions.length === 0 || versions.includes(version)) continue;
     const text = `${id} would change from PostgreSQL ${versions[0]} to ${version}, and one major version cannot read the data of another. To keep the data, stay on the previous image. To change the version, export the data with pg_dumpall, and then use a new volume and --accept-data-loss.`;
@@ -52,15 +53,6 @@ export const databaseVersions: Rule = function* ({ state, update }) {
   }
   return found;
 };
-
-/** Returns undefined if the image is not known to be PostgreSQL. */
-function versionOf({ postgresVersions }: MarathonState, { image, imageId, program }: ServiceData): string | undefined {
-  const { tag, digest = imageId?.match(/sha256:\w+/)?.[0] ?? "" } = parseImageReference(image);
-  const tagged = /^(postgres(ql)?|postgis)$/.test(program)
-    ? (/^(9\.\d|\d\d?)(?=$|[.-]|beta|rc)/.exec(tag)?.[1] ?? "(unknown version)")
-    : /\bpg(\d\d)\b/.exec(tag)?.[1];
-  return postgresVersions.get(digest) ?? tagged;
-}
 
 /** Whether a service takes over the database of an earlier definition. A new image may declare its own volume at another path. */
 function inherits(state: MarathonState, next: ServiceData, old: ServiceData): boolean {

@@ -19,6 +19,7 @@ function objectionsOf({ app: { id, container }, containerPath, record }: UploadC
     const text = `${id}: ${agent} has not compared ${source} with its volume: ${check.reason}. Try again, or use --force; the new version then fails to start if it would destroy files.`;
     return [{ code: "filesUnchecked", id, text, consent: "downtime" }];
   }
+  if (check.kind !== "compared") return [];
   const found: Objection[] = [];
   const asData = `stop all uploads to the path, including code, with "x-mesolite: { paths: { ${source}: data } }"`;
   if (check.conflicts) {

@@ -2,6 +2,7 @@ import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { type DataMount, dataOf } from "../runspec/app/data-mounts.ts";
+import { type DataSetting, dataSettingsOf } from "../runspec/app/data-settings.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { storeKeys } from "../store-keys.ts";
 
@@ -27,6 +28,8 @@ export interface ServiceData {
   readonly image: string;
   readonly imageId?: string | undefined;
   readonly mounts: readonly DataMount[];
+  /** Unknown for a service that was removed before they were recorded. */
+  readonly settings?: Readonly<Record<string, DataSetting>> | undefined;
 }
 
 export interface ServiceOrigin {
@@ -48,6 +51,7 @@ export function serviceDataOf(app: App): ServiceData {
     image: app.container?.docker?.image ?? "",
     imageId: app.compose?.imageId,
     mounts: dataOf(app),
+    settings: dataSettingsOf(app, program),
   };
 }
 

@@ -1,5 +1,5 @@
 /** The changes of the uploads that named volumes get, and the terms on which an agent places them. */
-import { blobPath, type UploadQuery, type UploadTerms } from "@mesolite/base";
+import { blobPath, type DirectoryQuery, type UploadQuery, type UploadTerms } from "@mesolite/base";
 import { putNamed } from "../instances/named-records.ts";
 import { artifactUrl } from "../matching/artifact-url.ts";
 import { type Deployment, type DeploymentPlan, previousOf } from "../model/deployment.ts";
@@ -27,7 +27,7 @@ export interface UploadChange {
 export interface UploadLookup {
   readonly key: string;
   readonly agentId: string;
-  readonly query: UploadQuery;
+  readonly query: UploadQuery | DirectoryQuery;
 }
 
 function uploadOf(app: App | null | undefined, name: string): string | undefined {
