@@ -6,7 +6,8 @@ export const appSchedule = union(
   [
     cron,
     object({
-      cron: union([cron, array(cron).max(10)], "One or several cron expressions. With `[]`, the job runs only on request."),
+      cron,
+      additionalCrons: array(cron, "Further times, with the same settings.").max(9).optional(),
       timezone: string("The IANA time zone of `cron`, such as `Europe/Berlin`.").optional("`UTC`"),
       concurrencyPolicy: enumOf(["ALLOW", "FORBID"], "With `FORBID`, a run is skipped while another one is active.").optional(
         "`FORBID`",

@@ -144,17 +144,18 @@ function serviceOfJob(job: Node, problems: Problems): Node {
     return values[0];
   }
   setting("concurrency", ["forbid"]);
+  const [cron, ...others] = entries.map((entry) => requiredField(entry, "cron"));
+  const isScheduledOnly = optionalField(triggers, "manual", booleanOf) === false;
+  if (!cron && isScheduledOnly) problems.error(triggers, 'the job could never run; add a schedule, or remove "manual"');
   const schedule = mapping({
-    cron: entries.length === 1 ? requiredField(entries[0]!, "cron") : entries.map((entry) => requiredField(entry, "cron")),
+    cron,
+    additionalCrons: others.length > 0 ? others : undefined,
     timezone: setting("timezone", ["UTC"], true),
     startingDeadlineSeconds: setting("missed_fires", ["one", "skip"]) === "one" ? catchUpSeconds : undefined,
-    manualRuns: optionalField(triggers, "manual", booleanOf) === false ? false : undefined,
+    manualRuns: isScheduledOnly ? false : undefined,
   });
+  // `mesolite run --app` starts a job that has no schedule.
+  const implied = mapping(cron ? { "x-mesolite": nodeOf(mapping({ schedule }), triggers) } : { scale: 0 });
   const declared = withKeys(job, (key) => key !== "triggers");
-  return mergeNodes(
-    nodeOf(mapping({ "x-mesolite": nodeOf(mapping({ schedule }), triggers) }), job),
-    nodeOf(declared, job),
-    problems.budget,
-    [],
-  );
+  return mergeNodes(nodeOf(implied, job), nodeOf(declared, job), problems.budget, []);
 }

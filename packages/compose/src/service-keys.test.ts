@@ -277,12 +277,12 @@ describe("jobs", () => {
 
   test.each([
     ["schedule: [0 3 * * *]", { cron: "0 3 * * *", timezone: "UTC", startingDeadlineSeconds: 31_536_000 }],
-    ["manual: true", { cron: [] }],
+    ["manual: true", undefined],
     [
       "manual: false, schedule: [{ cron: 0 3 * * *, timezone: Asia/Tokyo, missed_fires: skip }]",
       { cron: "0 3 * * *", timezone: "Asia/Tokyo", manualRuns: false },
     ],
-    ["schedule: [0 3 * * *, cron: 0 1 * * 0]", expect.objectContaining({ cron: ["0 3 * * *", "0 1 * * 0"] })],
+    ["schedule: [0 3 * * *, cron: 0 1 * * 0]", expect.objectContaining({ cron: "0 3 * * *", additionalCrons: ["0 1 * * 0"] })],
   ])("the triggers %s become a schedule", (triggers, schedule) => {
     const app = appOf("", job(`triggers: { ${triggers} }`), "dump");
     expect([app?.["instances"], app?.["schedule"]]).toEqual([0, schedule]);

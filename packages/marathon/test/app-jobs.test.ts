@@ -123,14 +123,10 @@ describe("an app with a schedule", () => {
       .map(({ command }) => command?.arguments?.[0])
       .join("");
 
-  it("can have several cron expressions, or none", () => {
+  it("can have several cron expressions", () => {
     const c = finishingRuns();
-    deploy(c, cron("a", { schedule: { cron: ["0 3 * * *", "0 1 * * 0"] } }));
+    deploy(c, cron("a", { schedule: { cron: "0 3 * * *", additionalCrons: ["0 1 * * 0"] } }));
     expect(c.http("GET", "/v1/jobs/shop.cron/schedules").json).toMatchObject([{ cron: "0 3 * * *" }, { cron: "0 1 * * 0" }]);
-    deploy(c, cron("b", { schedule: { cron: [] } }));
-    expect(c.http("POST", "/v1/jobs/shop.cron/runs").status).toBe(201);
-    c.advance(60_000);
-    expect(versions(c)).toBe("b");
   });
 
   it("without manualRuns starts only on its schedule", () => {

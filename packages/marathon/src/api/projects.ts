@@ -106,6 +106,5 @@ function withSchedule(app: App, isEnabled: boolean): App {
   if (app.schedule === undefined) return app;
   const { enabled: _, ...settings } = typeof app.schedule === "string" ? { cron: app.schedule, enabled: true } : app.schedule;
   const isPlain = Object.values(settings).filter((value) => value !== undefined).length === 1;
-  const shortest = isPlain && typeof settings.cron === "string" ? settings.cron : settings;
-  return { ...app, schedule: isEnabled ? shortest : { ...settings, enabled: false } };
+  return { ...app, schedule: isEnabled ? (isPlain ? settings.cron : settings) : { ...settings, enabled: false } };
 }

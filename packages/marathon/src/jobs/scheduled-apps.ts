@@ -72,7 +72,7 @@ function jobOf(app: App, schedule: NonNullable<App["schedule"]>, base: App | und
     base,
     labels: {},
     dependencies: [],
-    schedules: settings.cron.map((cron, i) => ({
+    schedules: settings.crons.map((cron, i) => ({
       id: i === 0 ? "default" : `schedule-${i + 1}`,
       cron,
       timezone,

@@ -8,20 +8,21 @@ import type { App } from "./app.ts";
 import { isResident } from "./resident.ts";
 
 type Schedule = NonNullable<App["schedule"]>;
-type Settings = Omit<Exclude<Schedule, string>, "cron">;
+type Settings = Exclude<Schedule, string>;
 
 /** The limit for the ID of a job. */
 const maxIdLength = 160;
 
-export function scheduleSettings(schedule: Schedule): Settings & { readonly cron: readonly string[]; readonly timezone: string } {
-  const settings: Exclude<Schedule, string> = typeof schedule === "string" ? { cron: schedule } : schedule;
-  return { ...settings, cron: [settings.cron].flat(), timezone: settings.timezone ?? "UTC" };
+export function scheduleSettings(
+  schedule: Schedule,
+): Settings & { readonly crons: readonly string[]; readonly timezone: string } {
+  const settings: Settings = typeof schedule === "string" ? { cron: schedule } : schedule;
+  return { ...settings, crons: [settings.cron, ...(settings.additionalCrons ?? [])], timezone: settings.timezone ?? "UTC" };
 }
 
 export function scheduleText(schedule: Schedule): string {
-  const { cron, timezone, enabled = true } = scheduleSettings(schedule);
-  if (cron.length === 0) return "on request";
-  return enabled ? `${cron.join(" and ")} in ${timezone}` : "disabled";
+  const { crons, timezone, enabled = true } = scheduleSettings(schedule);
+  return enabled ? `${crons.join(" and ")} in ${timezone}` : "disabled";
 }
 
 export function forbidsManualRuns(app: App | undefined): boolean {
@@ -31,7 +32,7 @@ export function forbidsManualRuns(app: App | undefined): boolean {
 export function validateSchedule(app: App): Violation[] {
   const { id, schedule } = app;
   if (schedule === undefined) return [];
-  const { cron: crons, timezone } = scheduleSettings(schedule);
+  const { crons, timezone } = scheduleSettings(schedule);
   const problems = crons.map((cron) => cronScheduleProblem({ cron, timezone }, msOfTimestamp(app.version) ?? 0));
   const found = problems
     .flatMap((one) => Object.entries(one))
