@@ -146,6 +146,14 @@ describe("stored variables", () => {
     expect([await release("ci"), deployed()]).toEqual(["done", { URL: "db", TOKEN: "t1" }]);
   });
 
+  test("override the defaults of a committed .env", async () => {
+    const { env, checkOut, release, deployed } = await setUp();
+    checkOut("ann", { ...web({ env_file: ".env", environment: { A: "$URL $KEY" } }), ".env": "KEY=dev\nURL=$KEY@db" });
+    track(".env");
+    await env("set", "KEY=live");
+    expect([await release("ann"), deployed()]).toEqual(["done", { KEY: "live", URL: "live@db", A: "live@db live" }]);
+  });
+
   test("conflict with a local value only where that would be used", async () => {
     const { env, checkOut, release, deployed } = await setUp();
     checkOut("ann", web({ env_file: ".env", environment: { GREETING: "$LANG $USER" } }));
