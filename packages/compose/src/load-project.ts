@@ -61,8 +61,6 @@ export interface ComposeInput extends VariableSources, MountInput {
   readonly projectName?: string | undefined;
   /** The group that contains the project's group. It overrides the other segments of `x-mesolite.id`. */
   readonly parentGroup?: string | undefined;
-  /** The variables that the cluster stores for the project. A local value comes first, and Marathon objects if it differs. */
-  readonly stored?: ReadonlyMap<string, string> | undefined;
   /** Overrides `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[] | undefined;
   /** The profiles if neither `profiles` nor `COMPOSE_PROFILES` selects any. */
@@ -130,8 +128,8 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
         .replace(/[^\w-]/g, "")
         .replace(/^[_-]+/, "")) ||
     written;
-  const variables: Variables = (variable) =>
-    variable === "COMPOSE_PROJECT_NAME" ? name : (given(variable) ?? input.stored?.get(variable));
+  const variables: Variables = (variable, onLine) =>
+    variable === "COMPOSE_PROJECT_NAME" ? name : (given(variable, onLine) ?? input.stored?.get(variable));
   const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);
   if (problems.hasErrors && !needsOnlyNames) return undefined;
 

@@ -1,13 +1,10 @@
 /** Finds the values of a project that come from its checkout, so that Marathon can tell them from those of another one. */
 import { hash } from "node:crypto";
-import { dirname } from "node:path";
 import type { LocalValue, ProjectOrigin } from "@mesolite/api";
-import type { EnvLine, Variables } from "./interpolate.ts";
+import type { EnvLine } from "./interpolate.ts";
 import type { ComposeInput, Project } from "./load-project.ts";
 import { entriesOf, field, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
-import { Problems } from "./problems.ts";
-import { projectVariables } from "./project-variables.ts";
 import { pathOf } from "./read-file.ts";
 import type { ProjectSecret } from "./service-mounts.ts";
 
@@ -16,22 +13,18 @@ type Values = Pick<ProjectOrigin, "localValues" | "differingVariables" | "commit
 export class LocalValues {
   readonly #project: Project;
   readonly #isCommitted: (file: string) => boolean;
-  readonly #given: Variables;
   readonly #values = new Map<string, LocalValue>();
   readonly #differing = new Set<string>();
 
   constructor(project: Project, input: ComposeInput) {
-    const { files, projectDirectory = dirname(files[0].file), searchDirectory = projectDirectory } = input;
     this.#project = project;
     this.#isCommitted = input.isCommitted ?? (() => false);
-    this.#given = projectVariables(input, [searchDirectory, projectDirectory], new Problems());
   }
 
   /** Returns the value of a variable at a node, and the line of an env file that sets it. */
   lookUp(name: string, node?: Node): { readonly value: string | undefined; readonly line: EnvLine | undefined } {
     let line: EnvLine | undefined;
     const value = (node?.scope?.variables ?? this.#project.variables)(name, (found) => (line = found));
-    this.#given(name, (found) => (line = found));
     return { value, line };
   }
 
@@ -44,7 +37,7 @@ export class LocalValues {
     const { id, stored } = this.#project;
     // The stored variables belong to `.env`. Another file of `env_file` may give a name its own value.
     const other = envFile === undefined || envFile === ".env" ? stored?.get(name) : undefined;
-    if (other !== undefined && other !== value) this.#differing.add(name);
+    if (other !== undefined && other !== value && !(file !== undefined && this.#isCommitted(file))) this.#differing.add(name);
     if (other !== undefined || file === undefined || name.startsWith("COMPOSE_")) return;
     const digest = hash("sha256", JSON.stringify([id, name, value])).slice(0, 16);
     const isCommitted = this.#isCommitted(file) || undefined;

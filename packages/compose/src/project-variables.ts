@@ -11,45 +11,50 @@ export interface VariableSources {
   readonly readFile: ReadFile;
   /** These files replace `.env`, and each overrides the previous ones. */
   readonly envFiles?: readonly string[] | undefined;
-  /** The variables that the cluster stores for the project. A local value comes first, and Marathon objects if it differs. */
+  /** The variables that the cluster stores for the project. They override committed files. Marathon objects to another local value. */
   readonly stored?: ReadonlyMap<string, string> | undefined;
   /** Whether a file is in the project's repository, and unchanged. */
   readonly isCommitted?: ((path: string) => boolean) | undefined;
 }
 
 /** Every login sets these to describe itself, so their values say nothing about a project that stores its own. */
-const sessionVariable =
-  /^(LANG|LANGUAGE|LC_\w+|TZ|TERM|USER|USERNAME|LOGNAME|HOSTNAME|SHELL|PATH|TMPDIR|TEMP|TMP|EDITOR|MAIL|NAME)$/;
+const sessionVariable = /^(LANG|LANGUAGE|LC_\w+|TZ|TERM|USER|USERNAME|LOGNAME|HOSTNAME|SHELL|PATH|TMPDIR|TEMP|TMP|EDITOR|MAIL)$/;
 
 /** @param directories those whose `.env` is read, in order of precedence @throws InvalidValue */
 export function projectVariables(sources: VariableSources, directories: readonly string[], problems: Problems): Variables {
-  const { environment, readFile, envFiles = [], stored } = sources;
+  const { environment, readFile, envFiles = [], stored, isCommitted } = sources;
   let variables: Variables = (name) =>
     Object.hasOwn(environment, name) && !(stored?.has(name) && sessionVariable.test(name)) ? environment[name] : undefined;
   if (envFiles.length > 0 || /^(1|t|true)$/i.test(variables("COMPOSE_DISABLE_ENV_FILE") ?? ""))
-    return withEnvFiles(variables, envFiles, { readFile, problems, stored });
+    return withEnvFiles(variables, envFiles, { readFile, problems, stored, isCommitted });
   for (const directory of new Set(directories))
-    variables = withEnvFiles(variables, [join(directory, ".env")], { readFile, problems, stored, isRequired: false });
+    variables = withEnvFiles(variables, [join(directory, ".env")], {
+      readFile,
+      problems,
+      stored,
+      isCommitted,
+      isRequired: false,
+    });
   return variables;
 }
 
-interface Reading {
+interface Reading extends Pick<VariableSources, "stored" | "isCommitted"> {
   readonly readFile: ReadFile;
   readonly problems: Problems;
   /** The place that names the files. */
   readonly position?: Position;
   readonly isRequired?: boolean;
-  /** The values of the files can refer to these. */
-  readonly stored?: VariableSources["stored"];
 }
 
-/** Adds the variables that `outer` does not set. @throws InvalidValue */
+/** Adds the variables that `outer` does not set. Their values can also refer to stored ones. @throws InvalidValue */
 export function withEnvFiles(outer: Variables, files: readonly string[], reading: Reading): Variables {
-  const { readFile, problems, position, isRequired, stored } = reading;
+  const { readFile, problems, position, isRequired, stored, isCommitted } = reading;
   const [values, lines] = [new Map(stored), new Map<string, EnvLine>()];
   for (const file of files) {
     const text = readText(readFile, file, position ?? { file, line: 1, path: "" }, isRequired);
-    parseEnvFile(file, text, outer, problems, false, values, lines);
+    const overriding = stored?.size && isCommitted?.(file) ? stored : undefined;
+    parseEnvFile(file, text, (name) => outer(name) ?? overriding?.get(name), problems, false, values, lines);
+    for (const [name, value] of overriding ?? []) if (lines.get(name)?.file === file) values.set(name, value);
   }
   return (name, onLine) => {
     const [value, line] = [outer(name, onLine), lines.get(name)];
