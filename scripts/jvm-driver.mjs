@@ -29,8 +29,8 @@ export function buildDriver() {
     const target = /javac 1\.8/.test(version.stdout + version.stderr) ? ["-source", "8", "-target", "8"] : ["--release", "8"];
     const options = [...target, "-encoding", "UTF-8", "-Xlint:-options", "-sourcepath", names, "-implicit:none", "-d", classes];
     java("javac", [...options, ...files]);
-    java("jar", ["cf", `${jar}.new`, "-C", classes, "."]);
-    renameSync(`${jar}.new`, jar);
+    java("jar", ["cf", `${jar}.${process.pid}`, "-C", classes, "."]);
+    renameSync(`${jar}.${process.pid}`, jar);
   } finally {
     rmSync(classes, { recursive: true, force: true });
   }

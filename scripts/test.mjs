@@ -5,7 +5,6 @@
 //   npm test -- SUITE        one of the `suites` below
 //   npm test -- FILE ...     the files whose path contains FILE, from any suite
 //   npm test -- --no-skips   count a skipped test as a failure
-//   npm test -- --no-sim     leave out the simulations
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -24,6 +23,12 @@ const suites = {
   sim: ["sim"],
   system: ["system*"],
   acceptance: ["acceptance*"],
+  // The parts of .ci/run.
+  "unit-long": ["unit-long"],
+  "system-shared": ["system"],
+  "system-alone": ["system-alone"],
+  "acceptance-large": ["acceptance"],
+  "acceptance-small": ["acceptance-small"],
 };
 const levels = {
   fast: ["unit", "smoke"],
@@ -36,15 +41,14 @@ const levels = {
 const words = process.argv.slice(2);
 const level = words[0]?.startsWith("--level=") ? words.shift().slice("--level=".length) : "fast";
 const isSlowSuite = level === "slow";
-const wanted = words.filter((word) => word !== "--no-skips" && word !== "--no-sim");
-const isWholeLevel = wanted.length === 0;
-const projects = selectProjects().filter((project) => project !== "sim" || !words.includes("--no-sim"));
+const wanted = words.filter((word) => word !== "--no-skips");
+const projects = selectProjects();
 const rootOnDebian = process.getuid?.() === 0 && existsSync("/etc/debian_version");
-const needsServers = level !== "fast" && (projects.includes("system*") || projects.includes("acceptance*"));
+const needsServers = level !== "fast" && projects.some((project) => /^(system|acceptance)/.test(project));
 const maySetUp = needsServers && rootOnDebian && process.env.MESOLITE_TEST_SETUP !== "0";
 if (isSlowSuite && wanted.every((word) => word.startsWith("--shard=")))
   wanted.push(...testFilesWith(/tags: \["slow"\]|@module-tag slow/));
-if (level === "system" && isWholeLevel) wanted.push(...testFilesWith(/^(?![^]*@module-tag slow)/));
+if (level === "system" && wanted.length === 0) wanted.push(...testFilesWith(/^(?![^]*@module-tag slow)/));
 if (needsServers) prepareMachine();
 ensureBuilt(); // After the setup, because the JVM driver is built only if a JDK is installed.
 
@@ -63,7 +67,7 @@ report();
 function selectProjects() {
   if (level === "examples") return levels.examples;
   if (Object.hasOwn(suites, wanted[0])) return suites[wanted.shift()];
-  const namesFiles = !isWholeLevel && !wanted[0].startsWith("-");
+  const namesFiles = wanted.length > 0 && !wanted[0].startsWith("-");
   return namesFiles ? Object.values(suites).flat() : levels[level];
 }
 
@@ -102,7 +106,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
       "run",
       ...(project === "examples" ? ["--config", "examples/vitest.config.ts"] : ["--project", project]),
       ...(project === "examples" ? [] : [`--tagsFilter=${isSlowSuite ? "slow" : "!slow"}`]),
-      `--reporter=${["acceptance*", "examples"].includes(project) ? "verbose" : "default"}`,
+      `--reporter=${/^(acceptance|examples)/.test(project) ? "verbose" : "default"}`,
       `--reporter=${join(root, "scripts/test-reporter.mjs")}`,
       "--passWithNoTests", // A FILE argument matches in only one project. `report` fails if no test ran at all.
       ...wanted,

@@ -13,12 +13,15 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    # A change runs .ci/run. The schedule runs `npm run verify`, in parts that each fit the time limit of a job.
+    # A change runs the parts of .ci/run in parallel jobs. The schedule runs `npm run verify`, in steps that each fit the time limit of a job.
     strategy:
       fail-fast: false
       matrix:
-        part: ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["change"]' || '["ci soak examples", "slow", "debian-12", "debian-13"]') }}
-    timeout-minutes: ${{ matrix.part == 'change' && 90 || 360 }}
+        part: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
+            && '["check sim test unit-long", "system-shared", "system-alone small-clusters soak", "three-masters", "upgraded-cluster"]'
+            || '["verify ci soak examples", "verify slow", "verify debian-12", "verify debian-13"]') }}
+    timeout-minutes: ${{ startsWith(matrix.part, 'verify') && 360 || 60 }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -41,6 +44,6 @@ jobs:
             --volume "$PWD:/checkout:ro" --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" \
             node:26-bookworm sh -ec '
               cp -R /checkout/. /srv; mount --make-rshared /; cd /srv
-              [ "$PART" != change ] || exec bash .ci/run
+              [ "${PART%% *}" = verify ] || exec bash .ci/run $PART
               sh scripts/setup-debian.sh; apt-get install --yes debootstrap python3-torch qemu-system-x86
-              exec npm run verify -- $PART'
+              exec npm run verify -- ${PART#verify }'

@@ -53,6 +53,14 @@ describe("npm scripts", () => {
     expect(scripts["prepare"]).toBe(scripts["build"]);
   });
 
+  test("every part of .ci/run is in one lane, and in one job of the hosted workflow", () => {
+    const words = (text, pattern) => [...text.matchAll(pattern)].flatMap(([, list]) => list.match(/[\w-]+/g)).toSorted();
+    const parts = words(read(".ci/run"), /^ +\[([\w-]+)\]=/gm);
+    expect(parts).toContain("test");
+    expect(words(read(".ci/run"), /^lane \d+ (.*)/gm)).toEqual(parts);
+    expect(words(read(".github/workflows/ci.yml"), /&& '(\[.*\])'/g)).toEqual(parts);
+  });
+
   test.for(Object.entries(probes))("npm run %s starts", async ([name, { args, output, statuses = [0] }], { skip }) => {
     const { isBuilt } = (await import(pathToFileURL(join(repository, "scripts/build-stamp.mjs")).href)) as {
       isBuilt: (packages: string, stamp: string) => boolean;
