@@ -115,7 +115,7 @@ const realServers = {
 
 /** Each file has its own cluster. A step changes that cluster, so it cannot be retried. */
 const acceptance = { ...realServers, retry: 0, testTimeout: 500_000 };
-/** Two clusters with one master each can share the machine, whereas one with three masters needs all of it. */
+/** Two clusters with one master each need about as much CPU time as one with three masters. */
 const smallClusters = "changes|small-cluster";
 
 export default defineConfig({
