@@ -19,6 +19,7 @@ export const secretSchema = object(
   {
     name: string("The name of the secret."),
     changedAt: timestamp("The time at which the value was last set."),
+    changedBy: string("The principal that supplied the value.").optional(),
     apps: array(string(), "The apps and pods that use the secret."),
     jobs: array(string(), "The jobs that use the secret."),
     problem: string("Present if Marathon cannot decrypt the secret because it was encrypted with another key.").optional(),

@@ -52,7 +52,7 @@ Commit: 01234567 main
 Hosts: eng.shop.test
 Volumes: db:data
 Variables: TAG
-Secrets: key
+Secrets: key (set by olga)
 Protection: none
 `);
   expect(await run("list")).toContain("/eng/shop-staging 2 1 succeeded 01234567 main no -");

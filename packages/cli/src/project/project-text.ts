@@ -42,7 +42,7 @@ export function projectText(project: ProjectDetails): string {
     Hosts: list(hosts),
     Volumes: list(inUse.map(({ name, appId, containerPath }) => (name ? short(name) : `${short(appId)}:${containerPath}`))),
     Variables: list(variables.map(({ name, owner }) => (owner === id ? name : `${name} (from ${owner})`))),
-    Secrets: list(secrets.map(({ name }) => short(`/${name}`))),
+    Secrets: list(secrets.map(({ name, changedBy }) => short(`/${name}`) + (changedBy ? ` (set by ${changedBy})` : ""))),
     Expires: expiresAt && `${timeText(expiresAt)} UTC`,
     Protection: protection ? protectionText(protection) : "none",
     "Protected by": protection?.protectedBy && `${protection.protectedBy}, ${timeText(protection.protectedAt)} UTC`,

@@ -187,8 +187,8 @@ interface Users {
 }
 
 function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: Users = { apps: [], jobs: [] }): Secret {
-  const { name, changedAt } = secret;
-  return { name, changedAt, apps, jobs, problem: canDecrypt(state, secret) ? undefined : "sealed with another key" };
+  const { name, changedAt, changedBy } = secret;
+  return { name, changedAt, changedBy, apps, jobs, problem: canDecrypt(state, secret) ? undefined : "sealed with another key" };
 }
 
 /**

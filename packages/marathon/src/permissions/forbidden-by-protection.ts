@@ -57,7 +57,8 @@ export function forbiddenByProtection(
     if (!viewOf(state, caller)(id))
       return { kind: "forbidden", id: "/", message: "This would change a protected project that is not visible to this caller" };
     const isIndirect = Object.hasOwn(usesByKind, first.kind);
-    const subject = isIndirect ? `The ${first.kind} ${first.name} belongs to ${id}, which is protected` : `${id} is protected`;
+    const name = first.kind === "secret" ? first.name.slice(1) : first.name;
+    const subject = isIndirect ? `The ${first.kind} ${name} belongs to ${id}, which is protected` : `${id} is protected`;
     return { kind: "forbidden", id, message: `${subject}. ${reason}` };
   }
   return undefined;
