@@ -14,7 +14,7 @@ import { json, refusalResponse } from "./responses.ts";
 
 /**
  * Any user who may change a project can protect it. From then on, the protection belongs to that user and the administrators. A
- * token has no say, because whoever edits a pipeline's files could then lift it.
+ * token has no say, because an edit of a pipeline's files could then lift it.
  */
 function ownedProject(state: MarathonState, id: string, request: ApiRequestEvent): Result<StoredProject, Refusal> {
   const refusal = forbidden(state, request, "update_apps", id) ?? forbidden(state, request, "delete_apps", id);
