@@ -57,7 +57,7 @@ export function settleSecretsOfStopped(
   }
 }
 
-/** A restore keeps the current secrets, but not the deployments that their pending values await. */
+/** A restore keeps the current secrets, but not the deployments for which their pending values wait. */
 export function discardAbandonedSecrets(turn: Turn): void {
   discardPending(
     turn,
