@@ -335,8 +335,11 @@ const compose = object(
     ).optional(),
     imageHosts: string("The pattern of the constraint that keeps the app on the agents that have its image.").optional(),
     translatesTraefik: boolean("Whether the proxies serve Traefik's labels of the service.").optional("`false`"),
+    isImageUnknown: boolean(
+      "Whether the client has not inspected the image. A deployed service then keeps its pin, its `imageHosts` and the health check of its image. It is not stored.",
+    ).optional("`false`"),
   },
-  "Makes the app a service of the Compose project that is its group. `mesolite apply` sets it, and an update that omits it keeps it. Labels that start with `MESOLITE_` show it to tasks and older clients. Mesolite only.",
+  "Makes the app a service of the Compose project that is its group. `mesolite apply` sets it, and an update that omits it keeps it. In a group, such an app needs no `cpus` and `mem`: it keeps or gets a small request. Labels that start with `MESOLITE_` show it to tasks and older clients. Mesolite only.",
 ).named("ComposeService");
 
 /** An app as Marathon stores it. */

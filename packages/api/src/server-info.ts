@@ -74,6 +74,7 @@ export const infoSchema = object(
       "The values of Marathon's ZooKeeper flags. Empty if the caller may not view the configuration.",
     ),
     http_config: record(unknown(), "The values of Marathon's HTTP flags. Empty if the caller may not view the configuration."),
+    storesProjects: boolean("With `embed=hasObjections`: true if apps have the field `compose`.").optional(),
     hasObjections: boolean("With `embed=hasObjections`: true if plans have objections.").optional(),
     groupsWithoutPolicy: array(
       string(),

@@ -12,8 +12,6 @@ export { accessRuleNames, hasAccessRule, routeSettingNames, type RouteSettings }
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
-export { isComposeService } from "@mesolite/base/own-labels";
-
 /** The DNS domain of the virtual IPs that `VIP_n` labels name, as in DC/OS. */
 export const vipDomain = "l4lb.thisdcos.directory";
 

@@ -17,7 +17,6 @@ export interface AppProperties {
   readonly entrypointArgs?: number | undefined;
   readonly imageId?: string | undefined;
   readonly imageHosts?: string | undefined;
-  readonly ignoresGpus?: boolean | undefined;
   readonly translatesTraefik?: boolean | undefined;
   /** The host paths and Docker volumes that are the same on every machine. Users set this label, so it has no field. */
   readonly portablePaths?: readonly string[] | undefined;
@@ -54,7 +53,6 @@ const formats: { readonly [Name in keyof Properties]-?: Format<NonNullable<Prope
   entrypointArgs: count("MESOLITE_ENTRYPOINT_ARGS"),
   imageId: text("MESOLITE_IMAGE_ID"),
   imageHosts: text("MESOLITE_COMPOSE_IMAGE_HOSTS"),
-  ignoresGpus: mark("MESOLITE_COMPOSE_WITHOUT_GPUS"),
   translatesTraefik: mark("MESOLITE_COMPOSE_TRAEFIK"),
   portablePaths: list("MESOLITE_PORTABLE_PATHS", ","),
   hostProtocol: text("MESOLITE_PUBLISHED_PROTOCOL"),
@@ -96,8 +94,8 @@ export function isOwnLabel(key: string): boolean {
 /** The placeholder for a value that may come from a variable of a Compose project. */
 export const hiddenValue = "(hidden)";
 
-export function isComposeService(app: Labelled | null | undefined): boolean {
-  return propertiesOf(app).composeService !== undefined;
+export function isComposeService(app: { readonly compose?: unknown } | null | undefined): boolean {
+  return app?.compose !== undefined;
 }
 
 /** Returns `labels` with the given properties. A property that is present but undefined removes its label. */

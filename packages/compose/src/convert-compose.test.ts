@@ -21,14 +21,12 @@ const volumes = (...list: object[]) => ({ container: { volumes: list } });
 test("a minimal file becomes a group that is named after the directory", () => {
   const app = {
     id: "/shop/my-web",
-    cpus: 0.1,
-    mem: 128,
     resourceLimits: { cpus: "unlimited", mem: "unlimited" },
     networks: [{ mode: "container/bridge" }],
     container: { type: "DOCKER", docker: { image: "app" }, portMappings: [] },
     lifecycle: "untilDone",
     taskKillGracePeriodSeconds: 10,
-    labels: { MESOLITE_COMPOSE_SERVICE: "My_Web" },
+    compose: { service: "My_Web", isImageUnknown: true },
   };
   expect(converted('version: "3"\nservices: { My_Web: { image: app } }')).toEqual({
     project: expect.objectContaining({ group: { id: "/shop", apps: [app] }, secrets: [], handovers: [], hasNetworksKey: false }),
@@ -47,18 +45,13 @@ test.each<[string, Surroundings, string]>([
 });
 
 test.each([
-  ["", 1024, undefined],
-  ["size: 1g", 1024, "d"],
-  ["size: 2g", 2048, undefined],
-])(
-  "a volume per replica with '%s' reserves %d MiB, and is labelled only if it looks like the default",
-  (declaration, size, label) => {
-    const text = web("volumes: [d:/d]", `volumes:\n  d: { x-mesolite: { perReplica: true, ${declaration} } }`);
-    expect(converted(text).problems).toEqual([]);
-    expect(appOf(text)).toMatchObject(volumes({ persistent: { size } }, { hostPath: "d" }));
-    expect(appOf(text)["labels"]).toEqual({ MESOLITE_COMPOSE_SERVICE: "web", MESOLITE_COMPOSE_LIMITED_VOLUMES: label });
-  },
-);
+  ["", undefined],
+  ["size: 1g", 1024],
+])("a volume per replica with '%s' has the size %s", (declaration, size) => {
+  const text = web("volumes: [d:/d]", `volumes:\n  d: { x-mesolite: { perReplica: true, ${declaration} } }`);
+  expect(converted(text).problems).toEqual([]);
+  expect(appOf(text)["container"]).toHaveProperty("volumes.0.persistent", { size, copyImage: true });
+});
 
 describe("the keys of a service", () => {
   test.each<[string, object]>([
@@ -78,6 +71,8 @@ describe("the keys of a service", () => {
     ["command: serve\nentrypoint: []", { args: ["serve"], ...parameters(["entrypoint", ""]) }],
     ["environment: { A: 1.10, B: 022, C: yes, D: true, E: '' }", { env: { A: "1.10", B: "022", C: "yes", D: "true", E: "" } }],
     ["environment: [A=b=c, P=$COMPOSE_PROJECT_NAME]", { env: { A: "b=c", P: "shop" } }],
+    ["healthcheck: { test: [NONE] }", { healthChecks: [] }],
+    ["healthcheck: { test: a, disable: true }", { healthChecks: [] }],
     ["labels: [a=b, c]", { labels: { a: "b", c: "" }, ...parameters(["label", "a=b"], ["label", "c="]) }],
     ["scale: 0", { instances: 0 }],
     ["deploy: { replicas: '3' }", { instances: 3 }],
@@ -86,7 +81,7 @@ describe("the keys of a service", () => {
       "deploy: { resources: { limits: { cpus: '2', memory: 1.5G }, reservations: { cpus: .5, memory: 262144kb } } }",
       { cpus: 0.5, mem: 256, resourceLimits: { cpus: 2, mem: 1536 } },
     ],
-    ["cpus: 0.05\nmem_limit: 67108864", { cpus: 0.05, mem: 64, resourceLimits: { cpus: 0.05, mem: 64 } }],
+    ["cpus: 0.05\nmem_limit: 67108864", { resourceLimits: { cpus: 0.05, mem: 64 } }],
     ["stop_grace_period: 1m30s\ntty: true\nrestart: always", { taskKillGracePeriodSeconds: 90, tty: true }],
     ["privileged: true\npull_policy: always", { container: { docker: { privileged: true, forcePullImage: true } } }],
     [
@@ -117,11 +112,7 @@ describe("the keys of a service", () => {
     expect(converted(web(keys))).toMatchObject({ project: { group: { apps: [expected] } }, problems: [] });
   });
 
-  test.each([
-    ["healthcheck: { test: [NONE] }", "healthChecks"],
-    ["healthcheck: { test: a, disable: true }", "healthChecks"],
-    ["ports: [3000]", "expose"],
-  ])("%s gives no %s", (keys, name) => expect(appOf(web(keys))).not.toHaveProperty(name));
+  test.each([["ports: [3000]", "expose"]])("%s gives no %s", (keys, name) => expect(appOf(web(keys))).not.toHaveProperty(name));
 
   test("environment overrides env_file, and the process overrides .env", () => {
     const files = { ".env": "X=file\nY=file", "a.env": "A=a\nB=a\nC=a\nGONE=a", "b.env": "B=$A$Y" };

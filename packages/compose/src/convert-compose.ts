@@ -1,5 +1,4 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
-import { labelsWith, propertiesOf } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import { portOfName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
@@ -50,7 +49,7 @@ export interface ConvertedProject {
   readonly labelRoutes: ReadonlyMap<string, LabelRoutes>;
   readonly paths: readonly ProjectPath[];
   readonly handovers: readonly Handover[];
-  /** The IDs of the deployed services whose profile is not active. The group has them as they are deployed. */
+  /** The IDs of the services whose profile is not active. As in Compose, they keep running if they are deployed. */
   readonly inactive: readonly string[];
   /** Whether the file sets `x-mesolite.id`. */
   readonly hasExplicitId: boolean;
@@ -113,7 +112,6 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     problems.budget.spendOnJson(draft.node, app);
     return app ?? {};
   });
-  const inactive = inactiveAppsOf(project);
   const secrets = new Map<string, ProjectSecret>();
   for (const { name, node, mounts } of drafts) {
     for (const secret of [...(mounts?.stored ?? []), ...(routes.get(name)?.secrets ?? [])]) {
@@ -127,7 +125,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     paths: undefined,
     [traefikLabelsKey]: undefined,
     id,
-    apps: [...apps, ...inactive],
+    apps,
   };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
@@ -139,20 +137,15 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     images: new Map(drafts.flatMap(({ app, chosenImage }) => (chosenImage ? [[String(app["id"]), chosenImage]] : []))),
     paths: drafts.flatMap(({ mounts }) => mounts?.paths ?? []),
     handovers,
-    inactive: inactive.map((app) => String(app["id"])),
+    inactive: inactiveIdsOf(project),
     hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
     hasNetworksKey: field(root, "networks") !== undefined,
   };
 }
 
-/** An update of a group removes the apps that it omits, whereas Compose leaves the services of other profiles running. */
-function inactiveAppsOf({ id, root, services, cluster }: Project): Fields[] {
-  const idOf = (name: string): string => `${id}/${appSegmentOf(name)}`;
-  const active = new Set([...services.keys()].map(idOf));
-  const defined = new Set(entriesOf(field(root, "services")).map(([name]) => idOf(name)));
-  return [...(cluster?.apps.values() ?? [])]
-    .filter((app) => defined.has(app.id) && !active.has(app.id))
-    .map((app) => ({ ...app, version: undefined, versionInfo: undefined }));
+function inactiveIdsOf({ id, root, services }: Project): string[] {
+  const idsOf = (names: Iterable<string>): Set<string> => new Set([...names].map((name) => `${id}/${appSegmentOf(name)}`));
+  return [...idsOf(entriesOf(field(root, "services")).map(([name]) => name)).difference(idsOf(services.keys()))];
 }
 
 function checkTopLevel({ root, services, problems }: Project): void {
@@ -176,8 +169,8 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
   const chosenImage = read(() => serviceImageOf(name, node, project.cluster?.pins?.get(id), project));
   const image = chosenImage?.name ?? "";
-  const { entrypoint, entrypointArgs, args = [] } = read(() => commandOf(node, id, project)) ?? {};
-  const { labels: scaleLabels, ...scale } = read(() => scaleOf(node, id, project)) ?? {};
+  const { entrypoint, entrypointArgs, args = [] } = read(commandOf) ?? {};
+  const scale = read(scaleOf);
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
   const lifecycle = lifecycleOf(name, node, project, mounts?.lenders);
@@ -216,10 +209,14 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),
-    labels: labelsWith(
-      { composeService: name, entrypointArgs, configDigest: mounts?.configDigest, limitedVolumes: mounts?.limitedVolumes },
-      { ...labelTexts, ...chosenImage?.labels, ...scaleLabels },
-    ),
+    labels: unlessEmpty(labelTexts),
+    compose: {
+      service: name,
+      entrypointArgs: entrypointArgs || undefined,
+      configDigest: mounts?.configDigest,
+      imageId: chosenImage?.imageId,
+      isImageUnknown: project.cluster?.images.get(id)?.image ? undefined : true,
+    },
   };
   problems.budget.spendOnJson(node, [app, mounts?.configTexts]);
   const hosts = new Map(mentionedHosts({ env, texts: [...args, check?.command.value ?? "", ...(mounts?.configTexts ?? [])] }));
@@ -250,15 +247,15 @@ function appOf(
   routes: ServiceRoutes | undefined,
   project: Project,
 ): Fields {
-  const { cluster, problems } = project;
+  const { problems } = project;
   const { node, image, mode } = draft;
   const { explicit, ofLabels, uses = [] } = routes ?? {};
   const app = merged(draft.app, {
     ...(networks && { networks }),
-    labels: labelsWith({ translatesTraefik: ofLabels !== undefined }),
+    compose: { translatesTraefik: ofLabels && true },
   });
   const extension = {
-    ...merged(extensionOf(node, ["id"], problems), draft.mounts?.overrides ?? {}),
+    ...merged(extensionOf(node, ["id", "compose"], problems), draft.mounts?.overrides ?? {}),
     [keepKey]: undefined,
     ...(explicit !== undefined && { expose: explicit }),
   };
@@ -269,15 +266,13 @@ function appOf(
     if (published) problems.warn(published, `ignored, because the service ${reason}`);
     return merged(merged(app, mode === "host" ? hostNetworkFields(app) : { container: { portMappings: [] } }), extension);
   }
-  const appId = String(draft.app["id"]);
   const onNetwork = networks && {
     uses: [...portUsesOf(merged(app, extension)), ...uses.filter((use) => portOfName(use) === undefined)],
-    deployed: cluster?.apps.get(appId),
   };
   const routed = uses.flatMap((use) => portOfName(use) ?? []);
   const { portMappings, expose = [] } =
     problems.attempt(() =>
-      servicePortsOf(node, { appId, cluster, image, references: referencesTo(draft, drafts), routed, onNetwork }, problems),
+      servicePortsOf(node, { image, references: referencesTo(draft, drafts), routed, onNetwork }, problems),
     ) ?? {};
   if (published && ofLabels?.isProtected && explicit === undefined) {
     const result = expose.some(({ host }) => host) ? ", so port 80 is not published" : "";
@@ -288,21 +283,17 @@ function appOf(
 
 /** The first launch creates the volumes, and would tie the service to its agent even if that agent cannot get the image. */
 function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problems }: Project): Fields {
-  const id = String(app["id"]);
-  const { image, onlyOn } = cluster?.images.get(id) ?? {};
-  const pattern = image
-    ? onlyOn?.map((host) => host.replace(/[^\w-]/g, "\\$&")).join("|")
-    : propertiesOf(cluster?.apps.get(id)).imageHosts;
+  const { image, onlyOn } = cluster?.images.get(String(app["id"])) ?? {};
   const constraints = app["constraints"] ?? [];
-  if (pattern === undefined || !mounts?.hasLocalVolumes || !Array.isArray(constraints)) return app;
-  if (onlyOn)
-    problems.warn(
-      field(node, "image") ?? node,
-      `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again with --pull`,
-    );
+  if (!image || !onlyOn || !mounts?.hasLocalVolumes || !Array.isArray(constraints)) return app;
+  problems.warn(
+    field(node, "image") ?? node,
+    `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again with --pull`,
+  );
+  const pattern = onlyOn.map((host) => host.replace(/[^\w-]/g, "\\$&")).join("|");
   return merged(app, {
     constraints: [...constraints, ["hostname", "LIKE", pattern]],
-    labels: labelsWith({ imageHosts: pattern }),
+    compose: { imageHosts: pattern },
   });
 }
 

@@ -1,5 +1,4 @@
 import type { AppVolume, Volume } from "@mesolite/api";
-import { propertiesOf } from "@mesolite/base";
 import { anonymousName } from "./anonymous-volumes.ts";
 import type { Project } from "./load-project.ts";
 import { field } from "./node-values.ts";
@@ -29,8 +28,8 @@ export class DeployedPaths {
     const { cluster, services, root } = project;
     this.#project = project;
     this.#mounts = [...(cluster?.apps.values() ?? [])]
-      .flatMap(({ id: appId, container, labels }) => {
-        const name = propertiesOf({ labels }).composeService ?? "";
+      .flatMap(({ id: appId, container, compose }) => {
+        const name = compose?.service ?? "";
         const isInactive = !services.has(name) && field(field(root, "services"), name) !== undefined;
         return container?.volumes?.map((volume) => ({ ...volume, appId, isInactive })) ?? [];
       })

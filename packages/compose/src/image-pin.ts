@@ -1,7 +1,8 @@
 /** The image that a service runs in this release. */
 export interface ImagePin {
   readonly reference: string;
-  readonly labels?: Readonly<Record<string, string>>;
+  /** See `compose.imageId` of an app. */
+  readonly imageId?: string | undefined;
   readonly forcePull?: boolean;
   readonly warning?: string;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { converted, type Surroundings } from "../test/compose.ts";
-import type { ComposeInput, DeployedApp } from "./load-project.ts";
+import type { ComposeInput } from "./load-project.ts";
 
 function appsOf(text: string, surroundings: Surroundings): unknown {
   const { project, problems } = converted(text, surroundings);
@@ -84,17 +84,14 @@ test.each(["", "name: a", "x-mesolite: { id: /data/live }"])("with %j, COMPOSE_P
   expect(others).toEqual([byOption, byOption]);
 });
 
-test("a deployed service stays as it is while its profile is inactive, and is removed with its definition", () => {
+test("the services of inactive profiles are listed, but not converted", () => {
   const text =
     "services: { web: { image: a }, tool: { image: a, scale: 1, profiles: [debug] }, new: { image: a, profiles: [b] } }";
-  const deployed = (id: string): [string, DeployedApp] => [id, { id, instances: 3, labels: {} }];
-  const cluster = {
-    apps: new Map(["/shop/tool", "/shop/gone"].map(deployed)),
-    volumes: [],
-    images: new Map(),
-  };
-  expect(appsOf(text, { cluster })).toEqual([expect.objectContaining({ id: "/shop/web" }), cluster.apps.get("/shop/tool")]);
-  const selected = { cluster, environment: { COMPOSE_PROFILES: "b" }, options: { profiles: ["debug"] } };
+  expect(converted(text).project).toMatchObject({
+    group: { apps: [{ id: "/shop/web" }] },
+    inactive: ["/shop/tool", "/shop/new"],
+  });
+  const selected = { environment: { COMPOSE_PROFILES: "b" }, options: { profiles: ["debug"] } };
   expect(appsOf(text, selected)).toMatchObject([{ id: "/shop/web" }, { id: "/shop/tool", instances: 1 }]);
 });
 

@@ -20,8 +20,7 @@ export interface ComposeFile {
 }
 
 /** A conversion needs to know where the data of a deployed service is, and how it is reached. Marathon merges the rest. */
-export type DeployedApp = Pick<App, "id" | "instances" | "labels" | "compose" | "container" | "expose"> &
-  Partial<Pick<App, "networks">>;
+export type DeployedApp = Pick<App, "id" | "instances" | "compose" | "container" | "expose"> & Partial<Pick<App, "networks">>;
 
 /** The state of the cluster network. It is empty if no cluster was contacted. */
 export interface NetworkState {

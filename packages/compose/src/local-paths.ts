@@ -90,14 +90,6 @@ export class LocalPaths {
     );
   }
 
-  /** Earlier releases let every user of the container read a private file. An upload would keep its mode. */
-  staysSecret({ source, target, isReadOnly }: Mount, appId: string): boolean {
-    if (!isReadOnly || this.#deployed.mountAt(appId, target)?.secret === undefined || this.#roots.get(source)?.volume)
-      return false;
-    const [first] = this.#list(source).entries;
-    return first?.type === "file" && (first.mode & 0o004) === 0;
-  }
-
   /** @param content the key of a path, or the bytes @throws InvalidValue */
   configOf({ node, source: name, target: containerPath, access }: Mount, content: string | Uint8Array, appId: string): PathMount {
     const source = typeof content === "string" ? content : `config ${name}`;

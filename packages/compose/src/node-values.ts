@@ -97,11 +97,8 @@ export function secondsOf(node: Node): number {
   return Math.ceil(parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (microsecondsPer[unit] ?? 0), 0) / 1e6);
 }
 
-/**
- * Returns the arguments of a command. A string is split as in Compose: no shell runs it, and it ends at a shell operator.
- * @param isLegacy splits it as earlier releases did: with the escapes of a shell, and with operators as ordinary characters
- */
-export function wordsOf(node: Node, problems?: Problems, isLegacy = false): readonly string[] {
+/** Returns the arguments of a command. A string is split as in Compose: no shell runs it, and it ends at a shell operator. */
+export function wordsOf(node: Node, problems?: Problems): readonly string[] {
   if (node.kind === "list") return node.items.map(textOf);
   const text = textOf(node);
   const words: string[] = [];
@@ -109,14 +106,13 @@ export function wordsOf(node: Node, problems?: Problems, isLegacy = false): read
   let quote: string | undefined;
   for (let i = 0; i < text.length; i++) {
     const [character, next] = [text.charAt(i), text.charAt(i + 1)];
-    if (!isLegacy && quote === undefined && ";&|<>".includes(character)) {
+    if (quote === undefined && ";&|<>".includes(character)) {
       problems?.warn(node, `as in Compose, the command ends before "${character}", because no shell runs it; use sh -c '…'`);
       if (character === ">" && /^\d+$/.test(word ?? "")) word = undefined;
       break;
     }
-    const isLiteral = quote === "'" || (isLegacy && quote === '"' && !'"\\$`\n'.includes(next));
-    if (character === "\\" && next !== "" && !isLiteral) {
-      if (next !== "\n") word = (word ?? "") + (isLegacy ? next : next === "n" ? "\n" : next === "t" ? "\t" : next);
+    if (character === "\\" && next !== "" && quote !== "'") {
+      if (next !== "\n") word = (word ?? "") + (next === "n" ? "\n" : next === "t" ? "\t" : next);
       i++;
     } else if (character === quote) quote = undefined;
     else if (quote === undefined && (character === '"' || character === "'")) [quote, word] = [character, word ?? ""];

@@ -14,11 +14,9 @@ function pinned(
   policy: PullPolicy,
   { registry, agents = {} }: World,
   image?: string,
-  label?: string,
+  imageId?: string,
 ): Promise<PinnedImage> {
-  const deployed = image
-    ? ({ container: { docker: { image } }, labels: { MESOLITE_IMAGE_ID: label } } as unknown as DeployedApp)
-    : undefined;
+  const deployed = image ? ({ container: { docker: { image } }, compose: { imageId } } as unknown as DeployedApp) : undefined;
   const copies = Object.entries(agents).map(([host, id]) => ({ host, id }));
   return pinImage(name, policy, deployed, async (reference, isFresh) => {
     const id = (isFresh ? undefined : copies[0]?.id) ?? (registry && (reference.split("@")[1] ?? registry));
@@ -36,16 +34,16 @@ test.each([
   const deployed = `${name}@d1`;
   expect((await pinned(name, policy, { registry: "d2", agents: { m1: "d1" } }, deployed)).reference).toBe(`${name}@${digest}`);
   for (const world of [{}, { agents: { m1: "d2" } }]) {
-    const { reference, labels, forcePull, warning } = await pinned(name, policy, world, deployed);
-    expect([reference, labels, forcePull, warning !== undefined]).toEqual([deployed, undefined, undefined, digest === "d2"]);
+    const { reference, imageId, forcePull, warning } = await pinned(name, policy, world, deployed);
+    expect([reference, imageId, forcePull, warning !== undefined]).toEqual([deployed, undefined, undefined, digest === "d2"]);
   }
 });
 
 test("an unpinned service is pinned to the image that it runs, but not during an outage", async () => {
   const agents = { m1: "d1" };
   expect((await pinned("a:1", "missing", { registry: "d2", agents }, "a:1")).reference).toBe("a:1@d1");
-  const { reference, labels } = await pinned("a:1", "missing", { agents }, "a:1");
-  expect([reference, labels]).toEqual(["a:1", {}]);
+  const { reference, imageId } = await pinned("a:1", "missing", { agents }, "a:1");
+  expect([reference, imageId]).toEqual(["a:1", undefined]);
 });
 
 test.each([
@@ -57,8 +55,8 @@ test.each([
   ["copies that became equal", { m1: "x", m2: "x" }, "m1=x,m2=y", "x", false],
   ["no agent", {}, "x", "x", false],
 ])("an image in the agents' engines is pinned by ID: %s", async (_, agents, before, after, warns) => {
-  const { reference, labels, warning } = await pinned("a", "missing", { agents }, before && "a", before);
-  expect([reference, labels, warning !== undefined]).toEqual(["a", { MESOLITE_IMAGE_ID: after }, warns]);
+  const { reference, imageId, warning } = await pinned("a", "missing", { agents }, before && "a", before);
+  expect([reference, imageId, warning !== undefined]).toEqual(["a", after, warns]);
 });
 
 test("without an inspection, each launch pulls", async () => {

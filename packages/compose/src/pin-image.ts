@@ -1,6 +1,6 @@
 /** Pins an image from a registry by its digest, and an image that exists only in the agents' engines by its ID. */
 import type { ImageInspection } from "@mesolite/api";
-import { isStoredImage, labelsWith, parseImageReference, propertiesOf } from "@mesolite/base";
+import { isStoredImage, parseImageReference } from "@mesolite/base";
 import type { ImagePin } from "./image-pin.ts";
 import type { DeployedApp } from "./load-project.ts";
 import type { PullPolicy } from "./service-image.ts";
@@ -33,32 +33,32 @@ export async function pinImage(
   if (isPinned && !pulled?.image?.digest) return { reference: current, inspection: await inspect(current), ...stale };
 
   const found = pulled?.image ? pulled : await inspect(name);
-  const label = current === name ? propertiesOf(deployed).imageId : undefined;
-  const kept: PinnedImage = { reference: name, labels: labelsWith({ imageId: label }), inspection: found };
-  if (!found?.image) return { ...kept, forcePull: policy === "always" && label === undefined, ...loginAdvice(name, found) };
-  const isUnchanged = label !== undefined && !followsTag && idLabelOf(found, label) === label;
+  const deployedId = current === name ? deployed?.compose?.imageId : undefined;
+  const kept: PinnedImage = { reference: name, imageId: deployedId, inspection: found };
+  if (!found?.image) return { ...kept, forcePull: policy === "always" && deployedId === undefined, ...loginAdvice(name, found) };
+  const isUnchanged = deployedId !== undefined && !followsTag && imageIdOf(found, deployedId) === deployedId;
   // Some engines also give a digest to an image that they have built, so only a pull proves that other agents can get it.
   if (!pulled && found.image.digest && policy !== "never" && !isUnchanged)
     pulled = found.copies?.length === 0 ? found : await inspect(followsTag ? name : `${name}@${found.image.digest}`, true);
   if (pulled?.image?.digest)
-    return pulled.image.id === label
+    return pulled.image.id === deployedId
       ? { ...kept, inspection: pulled }
       : { reference: `${name}@${pulled.image.digest}`, inspection: pulled };
   // Without a digest or a list of copies, nothing identifies the image, so each launch has to pull.
   if (pulled?.image || !found.copies) return { ...kept, forcePull: policy === "always" };
   // A service that was deployed without a pin is pinned when its registry is available again.
-  if (pulled && found.image.digest && current === name && label === undefined)
+  if (pulled && found.image.digest && current === name && deployedId === undefined)
     return { ...kept, forcePull: forcePullImage, ...stale };
   return {
     ...kept,
-    labels: labelsWith({ imageId: idLabelOf(found, label) }),
+    imageId: imageIdOf(found, deployedId),
     ...stale,
     ...mixedCopies(name, found, machineName),
   };
 }
 
-/** Keeps the deployed label unless an agent's copy contradicts it, so that an agent that is down causes no update. */
-function idLabelOf({ image, copies = [] }: ImageInspection, deployed: string | undefined): string {
+/** Keeps the deployed pin unless an agent's copy contradicts it, so that an agent that is down causes no update. */
+function imageIdOf({ image, copies = [] }: ImageInspection, deployed: string | undefined): string {
   const entries = copies.map(({ host, id }) => `${host}=${id}`).toSorted();
   if (deployed !== undefined && entries.length > 0 && entries.every((entry) => deployed.split(",").includes(entry)))
     return deployed;

@@ -18,8 +18,6 @@ export interface ProjectVolume {
   /** Undefined if each instance has its own volume. */
   readonly name: string | undefined;
   readonly settings: { readonly size?: number; readonly type?: string; readonly backup?: unknown };
-  /** Set for a volume that an earlier release deployed. Adding `copyImage` to it would restart the service. */
-  readonly omitsCopyImage?: boolean;
   readonly handover?: Handover | undefined;
 }
 
@@ -65,7 +63,7 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
         declaration,
         'each replica keeps its own volume; set "x-mesolite: { perReplica: true }" to get the same in a new project',
       );
-    return { name: undefined, settings, omitsCopyImage: holder && isOwn ? holder.copyImage === undefined : !perReplica };
+    return { name: undefined, settings };
   }
   if (sources.length > 1) {
     const remedy =
@@ -164,14 +162,13 @@ interface Holder {
   readonly id: string;
   readonly path: string;
   readonly instances: number;
-  readonly copyImage: boolean | undefined;
 }
 
 /** Returns the deployed app that has a per-instance volume of this name. */
 function holderOf(path: string, { cluster }: Project): Holder | undefined {
   for (const { id, instances, container } of cluster?.apps.values() ?? []) {
     const persistent = container?.volumes?.find(({ containerPath }) => containerPath === path)?.persistent;
-    if (persistent) return { id, path, instances, copyImage: persistent.copyImage };
+    if (persistent) return { id, path, instances };
   }
   return undefined;
 }

@@ -48,12 +48,6 @@ test("each difference from the file is reported at its line", () => {
   ]);
 });
 
-test("a port without a host number stays private if it was deployed so", () => {
-  const apps = new Map([["/shop/web", convert("5432").project!.group.apps[0] as never]]);
-  const cluster = { apps, volumes: [], images: new Map() };
-  expect(planned("5432", [{ listen: "25432" }], { cluster })).toEqual([undefined, [expect.stringContaining("keeps it private")]]);
-});
-
 test("warns of a mail server behind the proxies, and of a web server on their ports", () => {
   expect(planned("25:25", [{ listen: "25" }])[1]).toEqual([expect.stringContaining("open relay")]);
   const onHost = (image: string) =>
@@ -72,10 +66,4 @@ test("mail ports, port 53 and ports with mode: host bypass the proxies", () => {
     [{ listen: "25", direct: true, port: "port-25" }],
     [expect.stringContaining("a host firewall such as ufw does not close")],
   ]);
-});
-
-test("a mail port that is deployed on all machines stays there, with a warning", () => {
-  const apps = new Map([["/shop/web", { ...convert("25:25").project!.group.apps[0], expose: [{ listenPort: 25 }] } as never]]);
-  const cluster = { apps, volumes: [], images: new Map() };
-  expect(planned("25:25", [{ listen: "25" }], { cluster })[1]).toEqual([expect.stringContaining('add "mode: host"')]);
 });

@@ -14,8 +14,7 @@ import {
 import { must } from "@mesolite/base";
 import { type DeclaredPort, declaredPortsOf, portName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
-import { isOfferedPort, needsClientAddress, type PortOwner, wantsDirect } from "./host-ports.ts";
-import type { ComposeInput } from "./load-project.ts";
+import { isOfferedPort, needsClientAddress } from "./host-ports.ts";
 import { field, optionalField, textOf } from "./node-values.ts";
 import { InvalidValue, type Position, type Problem, Problems } from "./problems.ts";
 import type { LabelRoutes } from "./traefik-routes.ts";
@@ -27,7 +26,6 @@ interface Converted {
   readonly group: { readonly apps: readonly Fields[] };
   readonly sources: ReadonlyMap<string, ServiceSource>;
   readonly labelRoutes: ReadonlyMap<string, LabelRoutes>;
-  readonly input: ComposeInput;
 }
 
 type PublishedPort = DeclaredPort & { readonly appId: string; readonly direct: boolean };
@@ -36,12 +34,12 @@ type PublishedPort = DeclaredPort & { readonly appId: string; readonly direct: b
 const maxEntries = 100;
 
 /** Returns the ports that `expose` lists, without those that another entry includes. @throws InvalidValue */
-export function exposedPortsOf(declared: readonly DeclaredPort[], owner: PortOwner, problems: Problems): DeclaredPort[] {
+export function exposedPortsOf(declared: readonly DeclaredPort[], problems: Problems): DeclaredPort[] {
   const ports = declared.flatMap((port): DeclaredPort[] => {
-    if (isOfferedPort(port, owner)) return [];
+    if (isOfferedPort(port)) return [];
     if (port.listen.address !== "::") return [port];
     const ipv4 = { ...port, listen: { ...port.listen, address: undefined } };
-    if (wantsDirect(ipv4, owner)) {
+    if (needsClientAddress(ipv4)) {
       problems.warn(port.node, "published only on IPv4, because the service could not see the addresses of IPv6 clients");
       return [ipv4];
     }
@@ -64,9 +62,9 @@ export function exposedPortsOf(declared: readonly DeclaredPort[], owner: PortOwn
 }
 
 /** Returns the plan for a cluster that is not known. Port 80 is the proxies' own, so the service gets the route for every host. */
-export function usualPlanOf(port: DeclaredPort, owner: PortOwner): PlannedPort {
+export function usualPlanOf(port: DeclaredPort): PlannedPort {
   const listen = listenText(port.listen);
-  return { isRoute: listen === "80", direct: wantsDirect(port, owner) && /^(?!80$|443$)\d+(\/udp)?$/.test(listen) };
+  return { isRoute: listen === "80", direct: needsClientAddress(port) && /^(?!80$|443$)\d+(\/udp)?$/.test(listen) };
 }
 
 export function exposureOf(listen: ListenPorts, target: number, { isRoute, direct }: PlannedPort): Exposure {
@@ -81,7 +79,7 @@ export function withLabelRoutes(published: readonly Exposure[], routes: LabelRou
   return [...published.filter(({ host }) => host === undefined || !isReplaced), ...(routes?.expose ?? [])];
 }
 
-function publishedPortsOf({ group, sources, input: { cluster } }: Converted): PublishedPort[] {
+function publishedPortsOf({ group, sources }: Converted): PublishedPort[] {
   const reported = new Problems();
   return group.apps.flatMap((app) => {
     const { id: appId = "", container, networks } = app as Partial<App>;
@@ -89,10 +87,10 @@ function publishedPortsOf({ group, sources, input: { cluster } }: Converted): Pu
     if (!service || app["schedule"] || !container?.portMappings?.length || field(field(service, "x-mesolite"), "expose"))
       return [];
     const declared = declaredPortsOf(service, "ports", networks?.[0]?.mode !== "container/bridge", reported);
-    return exposedPortsOf(declared, { appId, cluster }, reported).map((port) => ({
+    return exposedPortsOf(declared, reported).map((port) => ({
       ...port,
       appId,
-      direct: wantsDirect(port, { appId, cluster }),
+      direct: needsClientAddress(port),
     }));
   });
 }
@@ -134,12 +132,12 @@ export function withPlannedPorts(
   const exposures = new Map<unknown, readonly Exposure[]>();
   for (const [i, port] of publishedPortsOf(project).entries()) {
     const { appId, node, target, protocol } = port;
-    const planned = keptPrivate(port, project) ?? must(plan[i], "a planned port");
+    const planned = must(plan[i], "a planned port");
     const listen = planned.listen === undefined ? undefined : parseListen(planned.listen);
     exposures.set(appId, [...(exposures.get(appId) ?? []), ...(listen ? [exposureOf(listen, target, planned)] : [])]);
     const [wanted, { conflict }] = [listenText(port.listen), planned];
     if (listen && !isLoopbackAddress(listen.address) && needsClientAddress(port) && planned.direct === undefined)
-      problems.warn(node, hiddenClientText(port, port.direct));
+      problems.warn(node, hiddenClientText(port));
     if (listen && planned.direct)
       problems.warn(node, `a host firewall such as ufw does not close ${planned.listen}, because Docker opens this port`);
     if (conflict === undefined) continue;
@@ -159,10 +157,9 @@ export function withPlannedPorts(
   return { apps, problems: problems.sorted() };
 }
 
-function hiddenClientText({ target, listen, isOnHost }: DeclaredPort, isImpossible: boolean): string {
+function hiddenClientText({ target, listen, isOnHost }: DeclaredPort): string {
   const risk = target === 25 ? ", so SPF checks fail, and a server that trusts private networks is an open relay" : "";
   const effect = `the service sees the private address of a proxy instead of its clients${risk}`;
-  if (!isImpossible) return `${effect}. To open the port only on the service's machine, add "mode: host"`;
   if (isOnHost && [80, 443].includes(listen.port))
     return `${effect}, because the proxies have this port. An administrator can free it with "mesolite config set ${proxyPortSettings}"`;
   return `${effect}. To avoid that, publish a single port without an address`;
@@ -195,13 +192,4 @@ function warnOfHostNetwork({ sources }: Converted, problems: Problems): void {
         `on a cluster from "mesolite init", ${rival.holder} on every machine by default. If this service needs to listen there, replace this line with "ports" and connect to other services by name, or have an administrator run "mesolite config set ${rival.settings}"`,
       );
   }
-}
-
-/** Earlier releases did not publish a port without a host number. An upgrade must not make a database public. */
-function keptPrivate({ appId, target, anyPort, listen }: PublishedPort, { input }: Converted): PlannedPort | undefined {
-  const deployed: Partial<App> | undefined = input.cluster?.apps.get(appId);
-  const isMapped = deployed?.container?.portMappings?.some(({ name }) => name === portName(target));
-  const isExposed = [deployed?.expose ?? []].flat().some(({ port }) => port === portName(target));
-  if (!anyPort || !isMapped || isExposed || isLoopbackAddress(listen.address)) return undefined;
-  return { conflict: 'the deployed service keeps it private. Add a host port to publish it, or move it to "expose"' };
 }

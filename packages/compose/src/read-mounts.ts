@@ -61,7 +61,7 @@ export function readMounts(project: Project): ReadonlyMap<string, readonly Mount
           .filter(({ type }) => type !== "tmpfs")
           .map((mount) => ({ ...mount, isNoCopy: true, backup: undefined, isReadOnly: mount.isReadOnly || link.isReadOnly }));
       });
-      const mounts = byTarget([...inherited, ...ownMounts(service, appId, project)]);
+      const mounts = byTarget([...inherited, ...ownMounts(service, project)]);
       if (mounts.length > maxMounts) throw new InvalidValue(service, `has more than ${maxMounts} mounts`);
       const at = new Map(mounts.map((mount) => [posix.resolve("/", mount.target), mount]));
       const listed = [...at].flatMap(([path, mount]) => (isAnonymous(mount) ? path : []));
@@ -107,12 +107,12 @@ export function volumesFromOf(borrower: Node, { services }: Project): readonly V
   });
 }
 
-function ownMounts(service: Node, appId: string, project: Project): readonly Mount[] {
+function ownMounts(service: Node, project: Project): readonly Mount[] {
   const read = (key: string, parse: (node: Node) => Mount): Mount[] =>
     itemsOf(field(service, key)).flatMap((item) => project.problems.attempt(() => parse(item)) ?? []);
   return [
     ...read("volumes", (node) =>
-      withSource(node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project), appId, project),
+      withSource(node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project), project),
     ),
     ...read("secrets", (node) => fileMount(node, "secrets", project)),
     ...read("configs", (node) => fileMount(node, "configs", project)),
@@ -120,7 +120,7 @@ function ownMounts(service: Node, appId: string, project: Project): readonly Mou
 }
 
 /** Distinguishes local paths from those of the agents, also in a volume whose `driver_opts` make it a bind mount. */
-function withSource(mount: Mount, appId: string, project: Project): Mount {
+function withSource(mount: Mount, project: Project): Mount {
   const declaration = mount.type === "volume" ? field(field(project.root, "volumes"), mount.source) : undefined;
   const options = field(declaration, "driver_opts");
   const device = /(^|,)r?bind(,|$)/.test(optionalField(options, "o", textOf) ?? "") ? field(options, "device") : undefined;
@@ -140,16 +140,7 @@ function withSource(mount: Mount, appId: string, project: Project): Mount {
   if (local === undefined || !project.localFiles)
     // Docker never creates the device of a volume.
     return { ...mount, type: "bind", source, backup, mustExist: device ? true : mount.mustExist };
-  // Earlier releases mounted that path of the agent, and the data is there.
-  const deployed = project.cluster?.apps
-    .get(appId)
-    ?.container?.volumes?.find(({ containerPath }) => containerPath === mount.target);
-  if (!deployed?.hostPath?.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, local, project) };
-  project.problems.warn(
-    node,
-    `the service keeps the agent's path ${deployed.hostPath}; to upload local files instead, write a relative path`,
-  );
-  return { ...mount, type: "bind", source: deployed.hostPath };
+  return { ...mount, type: "local", source: localKeyOf(node, local, project) };
 }
 
 /** Returns the rest of a path that starts with a variable's value. A path that is spelled out is the agent's, wherever `apply` runs. */

@@ -6,7 +6,6 @@ import { convertCompose, type DeployedApp, problemLine } from "./index.ts";
 const ofAnn = { mode: 0o600, uid: 1000, gid: 1000, followsUser: true };
 const ofBob = { mode: 0o664, uid: 1001, gid: 1001, followsUser: true };
 
-/** Without `local`, the result is that of 0.4.0. */
 function convert(options: object, local: AppVolume["secretFile"], deployed?: DeployedApp) {
   const services = { web: { image: "box", secrets: [{ source: "key", ...options }] } };
   const secrets = { key: { file: "key.txt" }, token: { external: true } };
@@ -41,8 +40,6 @@ test("only the Compose file changes a deployed mode", () => {
   expect(convert({ mode: "0400" }, ofAnn, app).file).toEqual({ ...ofBob, mode: 0o400 });
 });
 
-test("a secret that 0.4.0 deployed stays readable until the project asks", () => {
-  const { app } = convert({}, undefined);
-  expect(convert({ mode: "0400" }, ofAnn, app)).toEqual({ app, problems: expect.stringContaining("applyMode") });
-  expect(convert({ "x-mesolite": { applyMode: true } }, ofAnn, app)).toMatchObject({ file: ofAnn, problems: "" });
+test("a secret that is deployed without a mode gets that of the local file", () => {
+  expect(convert({}, ofAnn, convert({}, undefined).app)).toMatchObject({ file: ofAnn, problems: "" });
 });

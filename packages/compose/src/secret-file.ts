@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import type { AppVolume } from "@mesolite/api";
 import { pathOf, type Project } from "./load-project.ts";
-import { booleanOf, field, optionalField, warnOfOtherKeys } from "./node-values.ts";
+import { optionalField } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import type { Mount } from "./read-mounts.ts";
 
@@ -20,23 +20,12 @@ export function secretFileOf(
 ): AppVolume["secretFile"] {
   const { statSecret, cluster, problems, workingDirectory } = project;
   if (!statSecret) return givenAccessOf(access);
-  const extension = node.kind === "map" ? field(node, "x-mesolite") : undefined;
-  warnOfOtherKeys(extension, ["applyMode"], problems);
   const local = optionalField(declaration, "file", (file) => statSecret(resolve(workingDirectory, pathOf(file))));
   const deployed = cluster?.apps
     .get(appId)
     ?.container?.volumes?.find((one) => one.containerPath === target && one.secret !== undefined);
   const base = deployed?.secretFile ?? local ?? readableByAll;
   const { mode = base.mode, uid = base.uid, gid = base.gid } = access;
-  // Up to 0.4.0, every user could read the file, and the service may depend on that.
-  if (deployed && !deployed.secretFile && !optionalField(extension, "applyMode", booleanOf)) {
-    if (isPrivate(mode) || (access.mode ?? access.uid ?? access.gid) !== undefined)
-      problems.warn(
-        node,
-        `${target} stays readable by every user of the container, as it was deployed. To give it its mode and owner, add "x-mesolite: { applyMode: true }" beside "source"`,
-      );
-    return undefined;
-  }
   if (local && access.mode === undefined && isPrivate(local.mode) !== isPrivate(mode))
     problems.warn(node, `${target} keeps its deployed mode 0${mode.toString(8)}. To change it, set "mode" beside "source"`);
   return { mode: mode & 0o777, uid, gid, followsUser: base.followsUser === true && access.uid === undefined };

@@ -1,7 +1,5 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
-import type { App } from "@mesolite/api";
-import { isSameJson, labelsWith, propertiesOf, shellWord } from "@mesolite/base";
-import type { Project } from "./load-project.ts";
+import { shellWord } from "@mesolite/base";
 import {
   countOf,
   entriesOf,
@@ -17,7 +15,7 @@ import {
   wordsOf,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
-import { InvalidValue, Problems } from "./problems.ts";
+import { InvalidValue, type Problems } from "./problems.ts";
 import { microsecondsOf } from "./service-keys.ts";
 
 export { environmentOf, type Label, labelsOf } from "./service-environment.ts";
@@ -30,23 +28,9 @@ export interface ServiceCommand {
   readonly args: readonly string[];
 }
 
-/** A deployed service keeps the arguments that an earlier release gave it. Cutting them at a `&` could shorten a password. */
-export function commandOf(service: Node, appId: string, { cluster, problems }: Project): ServiceCommand {
-  const { args }: Partial<App> = cluster?.apps.get(appId) ?? {};
-  const [current, legacy] = [false, true].map(
-    (isLegacy) => args && new Problems().attempt(() => splitCommand(service, undefined, isLegacy)),
-  );
-  if (!legacy || !isSameJson(legacy.args, args) || isSameJson(current?.args, args)) return splitCommand(service, problems, false);
-  problems.warn(
-    field(service, "command") ?? service,
-    "the service keeps its deployed arguments, although Compose reads backslashes and the characters ;&|<> differently; write the command as a list",
-  );
-  return legacy;
-}
-
-function splitCommand(service: Node, problems: Problems | undefined, isLegacy: boolean): ServiceCommand {
+export function commandOf(service: Node, problems: Problems): ServiceCommand {
   const [entrypoint, args = []] = ["entrypoint", "command"].map((key) =>
-    optionalField(service, key, (node) => wordsOf(node, problems, isLegacy)),
+    optionalField(service, key, (node) => wordsOf(node, problems)),
   );
   const leading = entrypoint?.slice(1) ?? [];
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
@@ -117,30 +101,11 @@ function gpusOf(requests: readonly Node[], problems: Problems): number {
   return total;
 }
 
-function ignoresGpus(service: Node, { gpus, labels = {}, container }: Partial<App>): boolean {
-  if (!container?.docker || gpus || field(field(service, "x-mesolite"), "gpus")) return false;
-  const deployed = propertiesOf({ labels });
-  // An unpinned image shows that the service was deployed by a release that ignored GPUs.
-  return deployed.ignoresGpus ?? !(deployed.imageId !== undefined || container.docker.image.includes("@"));
-}
-
-/** The request of a service without reservations. The services of a large project share `total`, so that it fits on a small machine. */
-const defaultRequests = { cpus: { max: 0.1, min: 0.01, total: 1 }, mem: { max: 128, min: 32, total: 2048 } };
-
-function defaultRequest(name: "cpus" | "mem", service: Node, deployed: Partial<App>, { cluster, services }: Project): number {
-  const { max, min, total } = defaultRequests[name];
-  // The targets of autoscaling are relative to the request. The output of `convert` may replace a deployed project.
-  if (!cluster || field(field(service, "x-mesolite"), "autoscale")) return max;
-  // Another request would restart the service whenever the project grows.
-  const current = deployed[name];
-  if (current !== undefined && current >= min && current <= max) return current;
-  return Math.min(max, Math.max(min, Number((Math.floor(total / min / services.size) * min).toFixed(2))));
-}
-
-/** Returns the app fields for the number of instances and their resources. As in Compose, usage is unlimited by default. */
-export function scaleOf(service: Node, appId: string, project: Project): { readonly labels?: object } & Record<string, unknown> {
-  const { cluster, problems } = project;
-  const deployed: Partial<App> = cluster?.apps.get(appId) ?? {};
+/**
+ * Returns the app fields for the number of instances and their resources. As in Compose, usage is unlimited by default. Marathon
+ * chooses the request of a service without reservations.
+ */
+export function scaleOf(service: Node, problems: Problems): Record<string, unknown> {
   const deploy = field(service, "deploy");
   const resources = field(deploy, "resources");
   const [limits, reservations] = [field(resources, "limits"), field(resources, "reservations")];
@@ -164,18 +129,11 @@ export function scaleOf(service: Node, appId: string, project: Project): { reado
   const maxMem = optionalField(limits, "memory", mibOf) || optionalField(service, "mem_limit", mibOf) || undefined;
   const mem = optionalField(reservations, "memory", mibOf) || optionalField(service, "mem_reservation", mibOf);
   const instances = optionalField(deploy, "replicas", countOf) ?? optionalField(service, "scale", countOf);
-  const devices = gpuRequestsOf(service);
-  const ignored = ignoresGpus(service, deployed) ? devices[0] : undefined;
-  if (ignored)
-    problems.warn(ignored, "ignored, because the service was deployed without GPUs; to give it some, set x-mesolite.gpus");
   return {
-    ...(ignored && { labels: labelsWith({ ignoresGpus: true }) }),
     ...(mode && textOf(mode) === "global" ? { onEveryAgent: true } : { instances }),
-    cpus:
-      optionalField(reservations, "cpus", numberOf) ||
-      Math.min(defaultRequest("cpus", service, deployed, project), maxCpus ?? Infinity),
-    mem: mem || Math.min(defaultRequest("mem", service, deployed, project), maxMem ?? Infinity),
-    gpus: gpusOf(ignored ? [] : devices, problems) || undefined,
+    cpus: optionalField(reservations, "cpus", numberOf) || undefined,
+    mem: mem || undefined,
+    gpus: gpusOf(gpuRequestsOf(service), problems) || undefined,
     resourceLimits: { cpus: maxCpus ?? "unlimited", mem: maxMem ?? "unlimited" },
   };
 }

@@ -1,4 +1,4 @@
-import type { App, HealthCheck } from "@mesolite/api";
+import type { HealthCheck } from "@mesolite/api";
 import { shellWord } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
 import { booleanOf, countOf, field, optionalField, secondsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
@@ -13,22 +13,22 @@ export type CommandCheck = Partial<HealthCheck> & { readonly command: { readonly
  */
 const databaseClient = /\b(pg_isready|psql|mysql|mariadb|mongo|clickhouse|influx)/;
 
-/** Merges the `healthcheck` of a service with the `HEALTHCHECK` of its image, key by key. @throws InvalidValue */
-export function healthCheckOf(service: Node, appId: string, { cluster, problems }: Project): CommandCheck | undefined {
+/**
+ * Merges the `healthcheck` of a service with the `HEALTHCHECK` of its image, key by key.
+ * @returns false if the check is disabled
+ * @throws InvalidValue
+ */
+export function healthCheckOf(service: Node, appId: string, { cluster, problems }: Project): CommandCheck | false | undefined {
   const check = field(service, "healthcheck");
-  if (optionalField(check, "disable", booleanOf)) return undefined;
+  if (optionalField(check, "disable", booleanOf)) return false;
   warnOfOtherKeys(check, ["test", "interval", "timeout", "retries", "start_period", "start_interval", "disable"], problems);
   const image = cluster?.images.get(appId)?.image;
   const inherited = image?.healthCheck;
   const [kind, ...words] = optionalField(check, "test", testOf) ?? inherited?.test ?? [];
-  if (kind === undefined && cluster && !image) {
-    // A registry that is down must not remove the check of a deployed service.
-    const { healthChecks = [], container }: Partial<App> = cluster.apps.get(appId) ?? {};
-    const [deployed] = container?.docker?.parameters?.some(({ key }) => key === "no-healthcheck") ? healthChecks : [];
-    if (deployed?.command) return { ...deployed, command: deployed.command };
-    if (check) problems.warn(check, 'ignored, because the HEALTHCHECK of the image is unknown; add "test"');
-  }
-  if (kind === undefined || kind === "NONE") return undefined;
+  if (kind === undefined && check && cluster && !image)
+    problems.warn(check, 'ignored, because the HEALTHCHECK of the image is unknown; add "test"');
+  if (kind === undefined) return undefined;
+  if (kind === "NONE") return false;
   // As in Docker, 0 selects the value of the image, and then the default.
   const seconds = (key: string, ofImage = 0): number | undefined =>
     optionalField(check, key, secondsOf) || Math.ceil(ofImage) || undefined;

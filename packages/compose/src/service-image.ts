@@ -68,7 +68,7 @@ export function serviceImageOf(service: string, node: Node, pin: ImagePin | unde
     policy,
     position,
     reference: pin?.reference ?? name,
-    labels: pin?.labels ?? {},
+    imageId: pin?.imageId,
     forcePull: pin ? pin.forcePull === true : policy === "always",
   };
 }

@@ -54,7 +54,7 @@ test.each([
   ["", awaits],
 ])("{%s} beside {%s} has no check", (own, other) => {
   const { a } = convert(own, other, checked);
-  expect([a["id"], a["healthChecks"]]).toEqual(["/shop/a", undefined]);
+  expect([a["id"], a["healthChecks"] ?? []]).toEqual(["/shop/a", []]);
 });
 
 test.each(["restart: sometimes", "depends_on: { b: { condition: up } }"])("rejects %s", (text) => {

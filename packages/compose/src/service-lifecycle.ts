@@ -43,18 +43,16 @@ export function lifecycleOf(name: string, service: Node, project: Project, impli
   const options = dependencies
     .filter(([, one]) => Object.keys(one).length > 0)
     .map(([other, one]) => [idOf(other), one] as const);
-  const image = cluster?.images.get(idOf(name))?.image;
-  const hasImageCheck = image
-    ? image.healthCheck !== undefined
-    : cluster?.apps.get(idOf(name))?.container?.docker?.parameters?.some(({ key }) => key === "no-healthcheck");
+  const hasImageCheck = cluster?.images.get(idOf(name))?.image?.healthCheck !== undefined;
   return {
     fields: {
       ...restart,
-      ...(check && { healthChecks: [check] }),
+      // Without the field, Marathon may keep the check of an unknown image.
+      ...(check !== undefined && { healthChecks: check ? [check] : [] }),
       ...(dependencies.length > 0 && { dependencies: dependencies.map(([other]) => idOf(other)) }),
       ...(options.length > 0 && !isOverridden && { dependencyOptions: Object.fromEntries(options) }),
     },
-    check,
+    check: check || undefined,
     dependencies: dependencies.flatMap(([other]) => (migrationsOf(project).has(other) ? [] : other)),
     // The agent runs the check, so the engine must not run it a second time.
     parameters: hasImageCheck ? [["no-healthcheck", "true", service]] : [],
@@ -108,7 +106,7 @@ function restartPolicyOf(service: Node, { problems }: Project): RestartPolicy {
 const knownMigrations = new WeakMap<Project["services"], ReadonlySet<string>>();
 
 /** Returns the services whose completion another service waits for. `dependenciesOf` reports invalid values. */
-function migrationsOf({ id, root, services, cluster }: Project): ReadonlySet<string> {
+function migrationsOf({ root, services }: Project): ReadonlySet<string> {
   const known = knownMigrations.get(services);
   if (known) return known;
   const ifMap = (node: Node | undefined): Node | undefined => (node?.kind === "map" ? node : undefined);
@@ -116,9 +114,8 @@ function migrationsOf({ id, root, services, cluster }: Project): ReadonlySet<str
     entriesOf(ifMap(field(ifMap(service), "depends_on"))).flatMap(([name, options]) =>
       optionalField(ifMap(options), "condition", jsonOf) === completed ? name : [],
     );
-  // A deployed service of an inactive profile counts too, or its migration would change with the profiles of each command.
-  const isPresent = (name: string): boolean => services.has(name) || cluster?.apps.has(`${id}/${appSegmentOf(name)}`) === true;
-  const names = new Set(entriesOf(field(root, "services")).flatMap(([name, one]) => (isPresent(name) ? awaitedBy(one) : [])));
+  // A service of an inactive profile counts too, or its migration would change with the profiles of each command.
+  const names = new Set(entriesOf(field(root, "services")).flatMap(([, one]) => awaitedBy(one)));
   knownMigrations.set(services, names);
   return names;
 }

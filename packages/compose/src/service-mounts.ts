@@ -1,7 +1,6 @@
 /** Converts the `volumes`, `secrets` and `configs` of a service to the volumes of its container. */
 import { createHash } from "node:crypto";
 import { basename, posix, relative, resolve } from "node:path";
-import { composeDefaultVolumeMiB } from "@mesolite/base";
 import { anonymousName, holderName, keptVolumesOf, residentOverrides, sharedAnonymousName } from "./anonymous-volumes.ts";
 import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
@@ -35,8 +34,6 @@ export interface ServiceMounts {
   readonly stored: readonly ProjectSecret[];
   /** Whether the service has a persistent or named volume, which ties it to an agent. */
   readonly hasLocalVolumes: boolean;
-  /** As in `AppProperties`. */
-  readonly limitedVolumes: readonly string[];
   /** The app fields that take precedence over `x-mesolite`. */
   readonly overrides: Readonly<Record<string, unknown>>;
   readonly configTexts: readonly string[];
@@ -141,7 +138,6 @@ export function serviceMountsOf(
   const secrets = new Map<string, { source: string }>();
   const stored: ProjectSecret[] = [];
   const persistent = new Set<string>();
-  const limited: string[] = [];
   const configs: Uint8Array[] = [];
   const paths: ProjectPath[] = [];
 
@@ -163,7 +159,7 @@ export function serviceMountsOf(
   }
 
   function addLocal(mount: Mount): void {
-    if (project.localFiles && !localPaths?.staysSecret(mount, appId)) addPath(mount, localPaths?.mountOf(mount));
+    if (project.localFiles) addPath(mount, localPaths?.mountOf(mount));
     else addFile(mount.target, localFile(mount, project), true);
   }
 
@@ -227,7 +223,7 @@ export function serviceMountsOf(
       if (options) return void parameters.push(driverMount(mount, declaration, options, project));
       if (external) return void volumes.push({ containerPath, external, mode });
       if (!local) return; // Its declaration has an error.
-      const copyImage = local.omitsCopyImage ? undefined : !isNoCopy;
+      const copyImage = !isNoCopy;
       if (local.name !== undefined)
         return void volumes.push({
           containerPath,
@@ -239,15 +235,10 @@ export function serviceMountsOf(
     }
   }
 
-  function addPersistent(name: string, settings: ProjectVolume["settings"], copyImage: boolean | undefined): void {
+  function addPersistent(name: string, settings: ProjectVolume["settings"], copyImage: boolean): void {
     if (persistent.has(name)) return;
     persistent.add(name);
-    volumes.push({
-      containerPath: name,
-      persistent: { ...settings, size: settings.size ?? composeDefaultVolumeMiB, copyImage },
-      mode: "RW",
-    });
-    if (settings.size === composeDefaultVolumeMiB) limited.push(name);
+    volumes.push({ containerPath: name, persistent: { ...settings, copyImage }, mode: "RW" });
   }
 
   for (const mount of [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])]) {
@@ -257,7 +248,7 @@ export function serviceMountsOf(
   if (held) {
     volumes.push({
       containerPath: holderName,
-      persistent: { size: composeDefaultVolumeMiB, copyImage: true, imageVolumes: held },
+      persistent: { copyImage: true, imageVolumes: held },
       mode: "RW",
     });
     volumeNodes.push(service);
@@ -285,7 +276,6 @@ export function serviceMountsOf(
     secrets: Object.fromEntries(secrets),
     stored,
     hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
-    limitedVolumes: limited,
     paths,
     overrides: held || keptPaths.length > 0 ? residentOverrides(service, project) : {},
     lenders: volumesFromOf(service, project).map(({ name }) => name),

@@ -3,11 +3,9 @@
  * reach only the ports that are mapped to a host port and a virtual IP, so ports that the file does not declare are inferred.
  */
 import type { Exposure } from "@mesolite/api";
-import { labelsWith, propertiesOf } from "@mesolite/base";
 import { declaredPortsOf, maxPorts, type Port, portName } from "./declared-ports.ts";
-import { isOfferedPort, type PortOwner } from "./host-ports.ts";
+import { isOfferedPort } from "./host-ports.ts";
 import { imagePortsOf } from "./image-ports.ts";
-import type { DeployedApp } from "./load-project.ts";
 import { field } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import type { PortUse } from "./port-uses.ts";
@@ -20,13 +18,13 @@ interface ServicePorts {
   readonly expose: readonly Exposure[];
 }
 
-interface PortSources extends PortOwner {
+interface PortSources {
   readonly image: string;
   readonly references: References;
   /** The TCP ports that Traefik's labels and `forwardAuth` name. */
   readonly routed: readonly number[];
   /** Present if the service is on the cluster network. */
-  readonly onNetwork: { readonly uses: readonly PortUse[]; readonly deployed: DeployedApp | undefined } | undefined;
+  readonly onNetwork: { readonly uses: readonly PortUse[] } | undefined;
 }
 
 /** The ports of a service that other services use, if nothing indicates which ports it has. */
@@ -39,40 +37,26 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
   const declared = [...published, ...declaredPortsOf(service, "expose", onNetwork !== undefined, problems)];
   const routed = sources.routed.toSorted((a, b) => a - b).map((target) => ({ target, protocol: "tcp" }));
   const wanted = [...declared, ...inferredPorts(service, declared, sources, problems), ...routed];
-  const ofFile = protocolsByPort(wanted);
-  if (ofFile.size > maxPorts) throw new InvalidValue(service, `has ${ofFile.size} ports, but the limit is ${maxPorts}`);
-  const protocols = protocolsByPort([...wanted, ...keptPorts(onNetwork?.deployed)]);
+  const protocols = protocolsByPort(wanted);
+  if (protocols.size > maxPorts) throw new InvalidValue(service, `has ${protocols.size} ports, but the limit is ${maxPorts}`);
 
   const hostPorts = new Map<number, number>();
   const hostProtocols = new Map<number, Set<string>>();
-  for (const { node, target, protocol, listen } of published.filter((port) => isOfferedPort(port, sources))) {
+  for (const { target, protocol, listen } of published.filter(isOfferedPort)) {
     hostPorts.set(target, listen.port);
     hostProtocols.set(target, (hostProtocols.get(target) ?? new Set<string>()).add(protocol));
-    if (listen.port < 31_000 || listen.port > 32_000)
-      problems.warn(
-        node,
-        `${sources.appId} starts only on an agent whose "ports" resource includes ${listen.port}; to publish the port on all machines instead, remove "mode: host"`,
-      );
   }
   return {
-    portMappings: [...protocols].map(([port, used]) => {
-      const labels = {
-        ...(used.size > 1 &&
-          hostProtocols.get(port)?.size === 1 &&
-          labelsWith({ hostProtocol: [...hostProtocols.get(port)!].join() })),
-        ...(used.size !== ofFile.get(port)?.size && labelsWith({ isKept: true })),
-      };
-      return {
-        name: portName(port),
-        containerPort: port,
-        hostPort: hostPorts.get(port) ?? (onNetwork ? undefined : 0),
-        clusterPort: port,
-        ...(used.has("udp") && { protocol: used.has("tcp") ? "udp,tcp" : "udp" }),
-        ...(Object.keys(labels).length > 0 && { labels }),
-      };
-    }),
-    expose: exposedPortsOf(published, sources, problems).flatMap((port) =>
-      port.anyPort ? [] : exposureOf(port.listen, port.target, usualPlanOf(port, sources)),
+    portMappings: [...protocols].map(([port, used]) => ({
+      name: portName(port),
+      containerPort: port,
+      hostPort: hostPorts.get(port) ?? (onNetwork ? undefined : 0),
+      clusterPort: port,
+      ...(used.has("udp") && { protocol: used.has("tcp") ? "udp,tcp" : "udp" }),
+      ...(used.size > 1 && hostProtocols.get(port)?.size === 1 && { hostProtocol: [...hostProtocols.get(port)!].join() }),
+    })),
+    expose: exposedPortsOf(published, problems).flatMap((port) =>
+      port.anyPort ? [] : exposureOf(port.listen, port.target, usualPlanOf(port)),
     ),
   };
 }
@@ -103,17 +87,4 @@ function inferredPorts(service: Node, declared: readonly Port[], sources: PortSo
   if (isUnknown && needed.length > 0)
     problems.warn(service, `no port is known, so its routes and checks assume ${needed.join(", ")}. List its port in "expose"`);
   return inferred.filter(({ target }) => needed.includes(target));
-}
-
-/**
- * Instances on Docker's bridge get traffic only on the ports of the current definition, so a move keeps all ports. They stay
- * afterwards, because removing them would restart the service again.
- */
-function keptPorts(deployed: DeployedApp | undefined): Port[] {
-  const isMoving = deployed?.networks?.[0]?.mode === "container/bridge";
-  return (deployed?.container?.portMappings ?? []).flatMap(({ name, containerPort: target, protocol, labels }) =>
-    name === portName(target) && (isMoving || propertiesOf({ labels }).isKept)
-      ? protocol.split(",").map((one) => ({ target, protocol: one }))
-      : [],
-  );
 }

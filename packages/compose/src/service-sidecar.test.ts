@@ -34,5 +34,5 @@ it.each([
 
 it("gives a scheduled service no instances, and marks the arguments of its entrypoint", () => {
   const { app } = convert('scale: 1, entrypoint: [sh, -c], command: [date], x-mesolite: { schedule: "0 3 * * *" }');
-  expect(app).toMatchObject({ instances: 0, schedule: "0 3 * * *", labels: { MESOLITE_ENTRYPOINT_ARGS: "1" } });
+  expect(app).toMatchObject({ instances: 0, schedule: "0 3 * * *", compose: { entrypointArgs: 1 } });
 });

@@ -1,8 +1,7 @@
 /** Decides whether the proxies serve the Traefik labels of a project. They must not take over the hosts of a running Traefik. */
-import { propertiesOf } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
 import { booleanOf, field, optionalField } from "./node-values.ts";
-import { isRouterLabel, traefikLabelsOf } from "./traefik-labels.ts";
+import { traefikLabelsOf } from "./traefik-labels.ts";
 import type { RoutedService } from "./traefik-routers.ts";
 
 /** The key in the top-level `x-mesolite` that overrides the decision. */
@@ -29,10 +28,6 @@ export function translatesLabels(services: readonly RoutedService[], project: Pr
 function obstacleOf(services: readonly RoutedService[], { cluster }: Project): string | undefined {
   const own = services.find(isTraefik);
   if (own) return `the service "${own.name}" runs Traefik`;
-  const deployed = [...(cluster?.apps.values() ?? [])];
-  if (deployed.some((app) => propertiesOf(app).translatesTraefik)) return undefined;
-  if (deployed.some(({ labels }) => Object.keys(labels).some(isRouterLabel)))
-    return "the project was deployed without these routes";
   return cluster?.traefikApp && `${cluster.traefikApp} runs Traefik, and can reach this project`;
 }
 

@@ -24,7 +24,7 @@ const view = {
 const port = { containerPort: 53, hostPort: 31053, protocol: "udp,tcp", hostProtocol: "udp" };
 const container = { type: "DOCKER", docker: { image: "db:1" }, portMappings: [port] };
 const labels = { owner: "sales" };
-const app = { id, args: ["init", "serve"], networks: [{ mode: "container/bridge" }], container, labels };
+const app = { id, cpus: 1, mem: 128, args: ["init", "serve"], networks: [{ mode: "container/bridge" }], container, labels };
 
 function deployed(fields: object = { compose }): FakeCluster {
   const c = new FakeCluster(agents(1)).start();

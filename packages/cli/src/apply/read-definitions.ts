@@ -1,7 +1,6 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { posix } from "node:path";
 import { foreignFormatLines, type Objection } from "@mesolite/api";
-import { labelOf } from "@mesolite/base";
 import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
 import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
 import type { NetworkTarget, ProjectFiles } from "../compose/read-compose.ts";
@@ -100,10 +99,7 @@ function projectDefinitionOf(file: string, project: ConvertedProject): Definitio
 async function withHashes({ file, text: given, route }: Definition, marathon: string): Promise<Definition> {
   let text = given;
   if (text.includes('"image"')) text = await (await import("../image/with-pushed-images.ts")).withPushedImages(text, marathon);
-  if (text.includes(labelOf("composeService"))) {
-    await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
-    text = await (await import("../compose/keep-pins.ts")).keepPins(text, marathon);
-  }
+  if (text.includes('"compose"')) await (await import("../compose/choose-network.ts")).checkConverted(file, text, marathon);
   const definition = { file, text, route };
   return text.includes('"files"') ? (await import("../files/defined-files.ts")).withHashedFiles(definition) : definition;
 }

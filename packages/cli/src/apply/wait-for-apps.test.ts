@@ -45,7 +45,7 @@ test("a failed migration is reported with its exit status and output", async () 
 test("after a timeout, a Compose project is rolled back as a whole", async () => {
   const id = "/shop/web";
   const result = wait({
-    "/v2/apps": { apps: [{ id, labels: { MESOLITE_COMPOSE_SERVICE: "web" } }] },
+    "/v2/apps": { apps: [{ id, compose: { service: "web" } }] },
     "/v2/deployments": [{ id: "d", affectedApps: [id], currentActions: [], steps: [] }],
   });
   await expect(result).rejects.toThrow('"mesolite rollback /shop" to roll back the release');

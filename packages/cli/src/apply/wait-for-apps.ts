@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as api from "@mesolite/api";
 import { jobIdOfApp } from "@mesolite/api/job-id";
-import { isComposeService, spanText } from "@mesolite/base";
+import { spanText } from "@mesolite/base";
 import { hasMachineNames, machineName, withMachineNames } from "@mesolite/client";
 import { bestEffort, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
@@ -23,7 +23,7 @@ interface App extends Pick<
   "id" | "instances" | "onEveryAgent" | "autoscale" | "schedule" | "maxRetries" | "dependencies" | "healthChecks"
 > {
   readonly upgradeStrategy?: { readonly deadlineSeconds?: number | undefined } | undefined;
-  readonly labels?: api.App["labels"] | undefined;
+  readonly compose?: api.App["compose"];
   readonly isPod?: true;
   readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
@@ -113,11 +113,11 @@ async function requireNoCrashLoop({ marathon, crashes, summaries, isOurs }: Wait
   if (looping.length === 0) return;
   const apps = (await listApps({ marathon, isOurs })).filter(({ id }) => affectedBy(deployment).includes(id));
   if (!deployment.isRollback && apps.some(({ upgradeStrategy }) => upgradeStrategy?.deadlineSeconds !== undefined)) return;
-  for (const { id, labels, maxRetries, dependencies = [] } of apps) {
+  for (const { id, compose, maxRetries, dependencies = [] } of apps) {
     if (!looping.includes(id) || maxRetries !== undefined || !crashes.isOverdue(id, dependencies.length > 0)) continue;
     if (dependencies.some((other) => unfinished.includes(other))) continue;
     throw new CommandError(
-      `${(await reasonOf(marathon, id)).text}\n${id} keeps crashing. The deployment continues. Apply a fix${projectOf({ id, labels }) ? "" : " with --force"}, or run "mesolite rollback ${projectOf({ id, labels }) ?? id}".`,
+      `${(await reasonOf(marathon, id)).text}\n${id} keeps crashing. The deployment continues. Apply a fix${projectOf({ id, compose }) ? "" : " with --force"}, or run "mesolite rollback ${projectOf({ id, compose }) ?? id}".`,
     );
   }
 }
@@ -243,8 +243,8 @@ function isManuallyPaused({ isPaused, promotesItself }: api.Deployment): boolean
 }
 
 /** Returns the group of a Compose service. A rollback of only the service would leave the rest of its release in place. */
-function projectOf({ id, labels }: Pick<App, "id" | "labels">): string | undefined {
-  return isComposeService({ labels }) ? posix.dirname(id) : undefined;
+function projectOf({ id, compose }: Pick<App, "id" | "compose">): string | undefined {
+  return compose ? posix.dirname(id) : undefined;
 }
 
 function timeoutText(deployment: api.Deployment, limitMs: number, apps: readonly App[]): string {

@@ -17,6 +17,14 @@ export async function checkedInfo(marathon: string): Promise<Info> {
   return info;
 }
 
+/** Like `checkedInfo`, for a command that sends Compose services. An older Marathon would deploy them as plain apps. */
+export async function checkedInfoForProjects(marathon: string): Promise<Info> {
+  const info = await checkedInfo(marathon);
+  if (info.buildref !== "mesolite" || info.storesProjects) return info;
+  throw new CommandError(`This cluster runs Mesolite ${oldestVersion}, which cannot deploy the projects of this CLI. Nothing was changed.
+Run "mesolite cluster upgrade" first, or use the CLI of ${oldestVersion}.`);
+}
+
 /** For a command that starts with a dry run which Apache Marathon lacks. @throws CommandError if the cluster is too old */
 export function checkedObjections({ objections }: Pick<Plan, "objections">): readonly Objection[] {
   if (!objections) throw new CommandError(refusal);

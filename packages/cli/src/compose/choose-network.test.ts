@@ -86,11 +86,11 @@ test("a new project has only its declared ports, and loses one that leaves the f
 const both = ["/shop/db", "/shop/web"];
 
 test.each([
-  ["the same file", shop, ready, "/shop/default 7000 5432", []],
-  ["a file without its port", shop.replace("7000", ""), ready, "/shop/default 7000 5432", []],
-  ["isolation", `${shop}  alone: { image: a, network_mode: none }`, isolated, "/shop/default 7000 5432", both],
-  ["an internal network", `${shop}networks: { default: { internal: true } }`, ready, "/shop/default internal 7000 5432", both],
-])("a move with %s keeps the ports, and a further apply changes nothing", async (_, content, network, result, later) => {
+  ["the same file", shop, ready, "/shop/default 7000", []],
+  ["a file without its port", shop.replace("7000", ""), ready, "/shop/default", []],
+  ["isolation", `${shop}  alone: { image: a, network_mode: none }`, isolated, "/shop/default 7000", both],
+  ["an internal network", `${shop}networks: { default: { internal: true } }`, ready, "/shop/default internal 7000", both],
+])("a move with %s names its steps, and a further apply is the same", async (_, content, network, result, later) => {
   const applied = await startMarathon();
   await applied(shop);
   const move = await applied(content, network);

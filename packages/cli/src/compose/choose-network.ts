@@ -5,6 +5,7 @@ import { isComposeService, networkLabels } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject, DeployedApp, NetworkState } from "@mesolite/compose";
 import { fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
+import { checkedInfoForProjects } from "../cluster/version-check.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
@@ -113,10 +114,14 @@ async function othersOf(
   };
 }
 
-/** Warns if the output of `convert` would take a project off the cluster network. @param text a definition as valid JSON */
-export async function warnOfFallback(file: string, text: string, marathon: string): Promise<void> {
+/**
+ * Checks that the cluster can take the output of `convert`, and warns if that would take a project off the cluster network.
+ * @param text a definition as valid JSON
+ */
+export async function checkConverted(file: string, text: string, marathon: string): Promise<void> {
   const { id, apps } = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
-  if (typeof id !== "string" || !Array.isArray(apps)) return;
+  if (typeof id !== "string" || !Array.isArray(apps) || !apps.some(isComposeService)) return;
+  await ifAvailable(checkedInfoForProjects(marathon));
   const bridged = new Set(apps.flatMap((app?: AppInput) => (app && isComposeService(app) && isOnBridge(app) ? app.id : [])));
   const deployed = await ifAvailable(marathonAt(marathon).groups.get(id));
   if (deployed?.apps?.some((app) => bridged.has(app.id) && isOnClusterNetwork(app)))

@@ -1,10 +1,9 @@
 /** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the images. */
 import type { AppInput, AppList, Team } from "@mesolite/api";
-import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import { type ConvertedProject, type DeployedApp, findTraefik, type Inspect, withRouterLabels } from "@mesolite/compose";
 import { attempt, fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
-import { checkedInfo } from "../cluster/version-check.ts";
+import { checkedInfoForProjects } from "../cluster/version-check.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
@@ -29,17 +28,19 @@ export async function fitToCluster(
   options: ImageOptions & Pick<ProjectOptions, "expires"> = {},
 ): Promise<ConvertedProject> {
   const { input, group } = project;
-  const info = await fromMarathon(marathon, checkedInfo(marathon));
+  const info = await fromMarathon(marathon, checkedInfoForProjects(marathon));
   const apps = await deployedApps(group.id, marathon);
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon, info);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
-  const traefikApp = await traefikAppOf(group, marathon);
+  // A Traefik that is deployed later must not remove the project's routes.
+  const isRouted = apps.values().some(({ compose }) => compose?.translatesTraefik);
+  const traefikApp = isRouted ? undefined : await traefikAppOf(group, marathon);
   const inspector = new AgentInspector(marathon, timeoutMs);
   const inspectorOf = (id: string): Inspect => {
     const deployed = apps.get(id);
     return inspector.of(
       group.apps.find((app) => app["id"] === id) as AppInput,
-      !deployed || propertiesOf(deployed).imageHosts !== undefined,
+      !deployed || deployed.compose?.imageHosts !== undefined,
     );
   };
   const kept = (await optional(marathonAt(marathon).volumes.keptImages(group.id))) ?? [];

@@ -17,9 +17,8 @@ test.each<[string[], string[], string, string]>([
 ])("a member of %j, with %j deployed and the line %j, gets %s", async (groups, deployed, line, expected) => {
   const marathon = await serve(({ url = "" }, response) => {
     if (url.endsWith("/whoami")) response.end(JSON.stringify({ role: groups.length > 0 ? "deployer" : "admin", groups }));
-    else if (url.startsWith("/v2/apps")) response.end(JSON.stringify({ apps: deployed.map((id) => ({ id: `${id}/web` })) }));
-    else if (deployed.includes(url.replace("/v2/groups", "")))
-      response.end('{"apps":[{"labels":{"MESOLITE_COMPOSE_SERVICE":"web"}}]}');
+    else if (url === "/v2/projects")
+      response.end(JSON.stringify({ projects: deployed.map((id) => ({ id, services: [`${id}/web`] })) }));
     else response.writeHead(404).end("{}");
   });
   const text = `name: shop\nservices: { web: { image: app } }\n${line}`;

@@ -1,6 +1,5 @@
 import { posix } from "node:path";
-import type { AppList, Group, Whoami } from "@mesolite/api";
-import { isComposeService, labelOf } from "@mesolite/base";
+import type { Group, Whoami } from "@mesolite/api";
 import { clusterApiPath } from "@mesolite/client";
 import type { ProjectOutline } from "@mesolite/compose";
 import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
@@ -45,18 +44,16 @@ export async function parentGroupsOf(id: string, appIds: ReadonlySet<string>, ma
   if (own.length > 1 || own.includes(id)) {
     // A project with the name of a team can be that team's group itself.
     const possible = own.includes(id) ? ["/", ...own] : own;
-    const groups = await Promise.all(possible.map((parent) => optional(client.groups.get(posix.join(parent, id)))));
-    const deployed = possible.filter((_, i) => groups[i]?.apps?.some(isComposeService));
+    const projects = (await optional(client.projects.list())) ?? [];
+    const deployed = possible.filter((parent) => projects.some((project) => project.id === posix.join(parent, id)));
     if (deployed.length > 0) parents = deployed[0] === "/" ? ["/"] : deployed;
-    else if (own.includes(id)) parents = [isEmpty(groups[0]) ? "/" : id];
+    else if (own.includes(id)) parents = [isEmpty(await optional(client.groups.get(id))) ? "/" : id];
   }
   return { parents, copies: [] };
 }
 
 async function teamCopies(id: string, appIds: ReadonlySet<string>, marathon: string): Promise<readonly string[]> {
-  const query = { id: `${id}/`, label: labelOf("composeService") };
-  const ids =
-    (await ifAvailable(marathonAt(marathon).connection.get<AppList>("/v2/apps", { query })))?.apps.map((app) => app.id) ?? [];
+  const ids = (await ifAvailable(marathonAt(marathon).projects.list()))?.flatMap(({ services }) => services) ?? [];
   if (ids.some((appId) => posix.dirname(appId) === id)) return [];
   const parentOf = (appId: string): string => posix.dirname(posix.dirname(appId));
   return [...new Set(ids.filter((appId) => appIds.has(appId.slice(parentOf(appId).length))).map(parentOf))];

@@ -1,15 +1,14 @@
 /** The reads that planning a project always needs. The acceptance suite counts the round trips, so it notices a missing one. */
-import { labelOf, sharedImageGroup } from "@mesolite/base";
+import { sharedImageGroup } from "@mesolite/base";
 import { ImageClient } from "@mesolite/client";
 import { readAhead } from "../cluster/request.ts";
 
-/** @param id the project's ID outside any team */
-export function readBeforeGroupIsKnown(id: string, marathon: string): void {
+export function readBeforeGroupIsKnown(marathon: string): void {
   readAhead(marathon, (client) => [
     // For `supportsDryRuns` and `fitToCluster`.
     client.info({ embed: ["hasObjections"] }),
     client.info({ embed: ["hasObjections"] }),
-    client.connection.get("/v2/apps", { query: { id: `${id}/`, label: labelOf("composeService") } }),
+    client.projects.list(),
     new ImageClient(client.connection).list({ name: sharedImageGroup }),
     // The later steps need one more connection.
     client.connection.get("/ping"),

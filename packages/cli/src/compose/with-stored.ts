@@ -54,7 +54,7 @@ async function lookUp(
   chosen: string | undefined,
   marathon: string,
 ): Promise<Pick<ComposeInput, "parentGroup" | "stored"> & Pick<Project, "id" | "sources">> {
-  readBeforeGroupIsKnown(outline.id, marathon);
+  readBeforeGroupIsKnown(marathon);
   const team = outline.hasExplicitId || chosen !== undefined ? undefined : await teamGroupOf(file, outline, marathon);
   const id = posix.join(team ?? "/", outline.id);
   readGroup(id, marathon);

@@ -143,14 +143,10 @@ test("rejects a missing local path that Compose may not create", () => {
   expect(convert({ web: [mount("./site")] }, files).problems).not.toContain("does not exist");
 });
 
-test("treats only paths from variables as local, and keeps the mounts of an earlier release", () => {
+test("treats only paths from variables as local", () => {
   const services = { web: ["${PWD}/conf:/a:ro", "~/x:/b:ro", "ROOT/site:/c:ro", "bound:/d"] };
   const top = { volumes: { bound: { driver_opts: { type: "none", o: "bind", device: "./data" } } } };
   expect(convert(services, files, { top }).lines).toEqual(["/a RO ./conf", "/b RO ~/x", "/c RO other", "/d RW data"]);
-  const old = { web: ["${PWD}/data:/data", "./Caddyfile:/c:ro"] };
-  const earlier = convert(old, files, { localFiles: undefined });
-  expect(convert(old, files, earlier.deployed()).lines).toEqual(["/data RW other", "/c RO ./Caddyfile"]);
-  expect(convert(old, files, { ...earlier.deployed(), mode: 0o600 }).apps).toEqual(earlier.apps);
 });
 
 test("leaves out a database that the user can read only in part", () => {

@@ -1,5 +1,4 @@
 import { posix } from "node:path";
-import { labelsWith, propertiesOf } from "@mesolite/base";
 import type { ConvertedProject, ImagePin } from "@mesolite/compose";
 import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
@@ -32,10 +31,7 @@ export async function imagesFrom(
     if (reference === undefined)
       throw new CommandError(`--images-from: ${id} has no service ${posix.basename(appId)}. Apply it there first`);
     const warning = `${reference} is only on the machines, so it is the same image only if nobody has replaced it there`;
-    return [
-      appId,
-      { reference, labels: labelsWith({ imageId: propertiesOf(app).imageId }), ...(!reference.includes("@") && { warning }) },
-    ];
+    return [appId, { reference, imageId: app?.compose?.imageId, ...(!reference.includes("@") && { warning }) }];
   });
   writeErr(
     `Using the images of release ${release.number} of ${id}${release.revision ? `, from the commit ${release.revision.commit.slice(0, 8)}` : ""}\n`,

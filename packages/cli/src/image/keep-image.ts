@@ -1,6 +1,6 @@
 /** A newer image may convert the data of a service, or fail to find it. Such a service follows a tag only on request. */
 import type { KeptImage } from "@mesolite/api";
-import { labelsWith, parseImageReference, propertiesOf } from "@mesolite/base";
+import { parseImageReference } from "@mesolite/base";
 import { type Inspect, type PinnedImage } from "@mesolite/compose";
 
 /** Whether a kept image pins this name, however the name is spelled. */
@@ -10,7 +10,7 @@ export function isPinOf({ image, imageId }: KeptImage, name: string): boolean {
 }
 
 export function isKept({ image, imageId }: KeptImage, pin: PinnedImage): boolean {
-  return pin.reference === image && propertiesOf(pin).imageId === imageId;
+  return pin.reference === image && pin.imageId === imageId;
 }
 
 export function inspectKept({ image, imageId }: KeptImage, inspect: Inspect): ReturnType<Inspect> {
@@ -24,7 +24,7 @@ export async function keepImage(name: string, kept: KeptImage, latest: PinnedIma
     inspectKept(kept, inspect),
     "inspection" in latest ? latest.inspection : inspect(latest.reference),
   ]);
-  const pin = { reference: kept.image, labels: labelsWith({ imageId: kept.imageId }), inspection };
+  const pin = { reference: kept.image, imageId: kept.imageId, inspection };
   if (other && (!other.image || other.image.id === inspection?.image?.id)) return pin;
   return {
     ...pin,

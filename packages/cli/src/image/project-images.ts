@@ -7,7 +7,6 @@ import {
   isStoredImage,
   must,
   parseStoredImage,
-  propertiesOf,
   storedImageText,
 } from "@mesolite/base";
 import {
@@ -257,7 +256,7 @@ class ImageChooser {
     if (!pin || (isCopied && !pin.reference.includes("@"))) return local ? copy(image, local, target) : { reference: current };
     if (!local || !pin.inspection) return pin;
     const { image: found, copies = [] } = pin.inspection;
-    if (!found) return pin.reference.includes("@") || propertiesOf(pin).imageId ? pin : copy(image, local, target);
+    if (!found) return pin.reference.includes("@") || pin.imageId ? pin : copy(image, local, target);
     if ([found, ...copies].some(({ id }) => id === local.id))
       return this.#shouldUnify(appId, pin) ? copy(image, local, target) : pin;
     if (policy === "never") return copy(image, local, target);
@@ -268,11 +267,11 @@ class ImageChooser {
   }
 
   /** Whether an update would run different images under one name, although all those agents could run the same stored one. */
-  #shouldUnify(appId: string, { labels, inspection }: PinnedImage): boolean {
+  #shouldUnify(appId: string, { imageId, inspection }: PinnedImage): boolean {
     const { apps, store } = this.#parts;
-    const [label, copies] = [propertiesOf({ labels }).imageId, inspection?.copies ?? []];
+    const copies = inspection?.copies ?? [];
     const [platform, other] = store?.platforms ?? [];
-    const isUpdate = label !== undefined && label !== propertiesOf(apps.get(appId)).imageId;
+    const isUpdate = imageId !== undefined && imageId !== apps.get(appId)?.compose?.imageId;
     return isUpdate && new Set(copies.map(({ id }) => id)).size > 1 && !other && (platform?.agents ?? 0) >= copies.length;
   }
 

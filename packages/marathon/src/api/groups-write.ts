@@ -94,7 +94,7 @@ export function groupEdit(now: ReadContext, id: string, raw: RawGroup): Edit {
   const { config, root } = now.state;
   const readApp: ReadApp = (app, appId) => {
     const current = root.apps.get(appId);
-    return withoutInstances(now.state, withKeptSettings(app, current, true), current, true);
+    return withoutInstances(now.state, withKeptSettings(app, current, true, raw.apps?.length), current, true);
   };
   return (draft) => updateGroup(draft, id, raw, config, readApp);
 }

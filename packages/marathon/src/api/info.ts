@@ -61,6 +61,7 @@ export const getInfo: Read = (state, _params, request) => {
     marathon_config: isShown ? marathonConfig(state) : navigationConfig(state),
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
+    storesProjects: request.query["embed"]?.includes("hasObjections") || undefined,
     hasObjections: request.query["embed"]?.includes("hasObjections") || undefined,
     groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,
     network: network ? { isReady: network.isReady, isolation: network.isolation, range: network.range } : undefined,

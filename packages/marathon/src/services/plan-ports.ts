@@ -16,6 +16,7 @@ import { appPolicyOf } from "@mesolite/http-api";
 import { allowedPortRanges, policyDenial } from "../permissions/forbidden-claims.ts";
 import { takenClaim } from "../permissions/forbidden-names.ts";
 import { type NameOwners, nameOwnersOf } from "../permissions/name-owners.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
 import { isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { claimedGroups } from "../runspec/service/claims.ts";
@@ -79,10 +80,20 @@ class Planner {
   }
 
   *plan(wanted: WantedPort): Sliced<PlannedPort> {
+    if (this.#isPrivate(wanted))
+      return { conflict: 'the deployed service keeps it private. Add a host port to publish it, or move it to "expose"' };
     // A machine that is down must not put its port behind the proxies.
     const isKept = this.#deployed(wanted).some(({ direct, port }) => direct && port === wanted.listen.port);
     const direct = wanted.direct ? isKept || this.#bypassesProxies(wanted.listen) : undefined;
     return { ...(yield* this.#choose({ ...wanted, direct })), direct };
+  }
+
+  /** An entry without a host port is often meant for other services only, so it must not make a private port public. */
+  #isPrivate({ appId, port, anyPort, listen }: WantedPort): boolean {
+    const app = this.#root.apps.get(appId);
+    if (!app || !anyPort || isLoopbackAddress(listen.address)) return false;
+    const isExposed = [app.expose ?? []].flat().some((entry) => entry.port === port);
+    return !isExposed && portsOf(app).some(({ name }) => name === port);
   }
 
   /** Returns `PlannedPort.direct`. */

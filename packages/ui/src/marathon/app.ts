@@ -32,6 +32,7 @@ type OptionalField =
   | "onEveryAgent"
   | "autoscale"
   | "sidecar"
+  | "compose"
   | "schedule"
   | "spread"
   | "upgradeStrategy"

@@ -1,6 +1,7 @@
 /** The `compose` field of an app: the labels that show it, and what an update keeps of it. */
 import { composeDefaultVolumeMiB, isSameJson, labelsWith, propertiesOf, volumeLimitMiB } from "@mesolite/base";
 import type { App, RawApp } from "./app.ts";
+import { mergeService } from "./merge-service.ts";
 
 /** Writes the labels that are a view of a service's fields. Its tasks carry them to the agents. */
 export function withLabelsOfFields(app: App): App {
@@ -40,11 +41,15 @@ export function withFieldsOfLabels<Definition extends App | RawApp>(app: Definit
   };
 }
 
-/** An update that omits `compose` keeps it, except for the parts that describe a field which the update changes. */
-export function withKeptSettings(sent: RawApp, current: App | undefined, isWhole: boolean): RawApp {
-  if (!current?.compose) return sent;
+/**
+ * A whole definition with `compose` is merged with the deployed service. An update that omits `compose` keeps it, except for the parts
+ * that describe a field which the update changes.
+ * @param services the number of services that are sent together
+ */
+export function withKeptSettings(sent: RawApp, current: App | undefined, isWhole: boolean, services = 1): RawApp {
   const given = isWhole ? withFieldsOfLabels(sent) : sent;
-  if (given.compose) return withSecretFiles(given, current);
+  if (given.compose) return isWhole ? mergeService(given, current?.compose && current, services) : given;
+  if (!current?.compose) return sent;
   const { container, args } = isWhole
     ? sent
     : { container: sent.container ?? current.container, args: sent.args ?? current.args };
@@ -55,16 +60,6 @@ export function withKeptSettings(sent: RawApp, current: App | undefined, isWhole
     entrypointArgs: count && isSameJson(args?.slice(0, count), current.args?.slice(0, count)) ? count : undefined,
   };
   return { ...sent, compose };
-}
-
-/** `convert` omits the mode and owner of a secret, which would make the file readable by all. */
-function withSecretFiles(sent: RawApp, current: App): RawApp {
-  const deployed = new Map(current.container?.volumes.map(({ containerPath, secretFile }) => [containerPath, secretFile]));
-  const volumes = sent.container?.volumes?.map((volume) => {
-    const secretFile = volume.secret !== undefined && !volume.secretFile && deployed.get(volume.containerPath);
-    return secretFile ? { ...volume, secretFile } : volume;
-  });
-  return sent.container && volumes ? { ...sent, container: { ...sent.container, volumes } } : sent;
 }
 
 /** An editor of one app sends all fields back. With the pin of the previous image, the agent would not run the new one. */

@@ -16,7 +16,7 @@ const systemRoots: ReadonlySet<string> = new Set(["/", "/tmp", "/var/log", "/var
 /** Removable disks are mounted here, below a system path. */
 const mediaPath = "/run/media";
 
-type Mounts = Pick<App, "container" | "pod"> & Partial<Pick<App, "labels" | "onEveryAgent">>;
+type Mounts = Pick<App, "container" | "pod"> & Partial<Pick<App, "compose" | "labels" | "onEveryAgent">>;
 
 const cache = new WeakMap<Mounts, readonly string[]>();
 

@@ -45,6 +45,7 @@ export function normaliseApp(given: RawApp, base: string, defaults: AppDefaults,
   const app = definitionOf(appFields, raw, {
     id,
     lifecycle: raw.lifecycle === "service" ? undefined : raw.lifecycle,
+    compose: raw.compose && { ...raw.compose, isImageUnknown: undefined },
     executorResources: executorResources(raw),
     constraints: uniqueBy([...(raw.constraints ?? []), ...directConstraintsOf(raw)].map(withoutEmptyValue), (constraint) =>
       constraint.join("\u0000"),

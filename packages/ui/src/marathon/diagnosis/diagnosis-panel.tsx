@@ -1,4 +1,4 @@
-import { type Cause, type Explanation, isComposeService } from "@mesolite/api";
+import type { Cause, Explanation } from "@mesolite/api";
 import { machineName } from "@mesolite/client";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
@@ -27,7 +27,7 @@ import { useAction } from "../use-action.ts";
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "pending" | undefined {
   const isWanted = isUnfinished(app, queued);
   const volumes = app.pod?.spec.volumes ?? app.container?.volumes ?? [];
-  const hasData = isComposeService(app) || volumes.some(({ persistent, named }) => persistent ?? named);
+  const hasData = app.compose !== undefined || volumes.some(({ persistent, named }) => persistent ?? named);
   const { data, isPending } = useQuery(explanation(app.id, isWanted || hasData));
   if (!isWanted) {
     const causes = hasData ? data?.causes.filter(isAboutVolume) : undefined;
