@@ -3,7 +3,8 @@
 import { parseArgs } from "node:util";
 import { checkNode, ensureBuilt, ensureInstalled, fail } from "./prepare.mjs";
 
-const usage = "usage: npm run soak -- [--minutes 10] [--seed 1] [--release COMMIT] [--keep-going] [--replay STEPS] [--verbose]";
+const usage =
+  "usage: npm run soak -- [--minutes 10] [--seed 1] [--only create|environments] [--release COMMIT] [--keep-going] [--replay STEPS] [--verbose]";
 
 checkNode();
 const options = readOptions();
@@ -21,6 +22,7 @@ function readOptions() {
       options: {
         minutes: { type: "string", default: "10" },
         seed: { type: "string", default: String(Math.floor(Math.random() * 1e6)) },
+        only: { type: "string" },
         release: { type: "string" },
         "keep-going": { type: "boolean", default: false },
         replay: { type: "string", multiple: true, default: [] },
@@ -30,8 +32,10 @@ function readOptions() {
     const [minutes, seed] = [Number(values.minutes), Number(values.seed)];
     if (!(minutes > 0)) throw new Error(`--minutes ${values.minutes}: expected a number above 0`);
     if (!Number.isInteger(seed)) throw new Error(`--seed ${values.seed}: expected a whole number`);
-    const { release, replay: replays, "keep-going": keepsGoing, verbose: isVerbose } = values;
-    return { minutes, seed, release, replays, keepsGoing, isVerbose };
+    if (![undefined, "create", "environments"].includes(values.only))
+      throw new Error(`--only ${values.only}: unknown first action`);
+    const { only, release, replay: replays, "keep-going": keepsGoing, verbose: isVerbose } = values;
+    return { minutes, seed, only, release, replays, keepsGoing, isVerbose };
   } catch (error) {
     fail(`soak: ${error.message}\n${usage}`);
   }

@@ -3,7 +3,8 @@ import { eventually } from "../support/eventually.ts";
 import { waitMs } from "./cluster.ts";
 import { injectFault } from "./faults.ts";
 import type { Random } from "./random.ts";
-import { expectNone, type Trial } from "./trial.ts";
+import { expectNone } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
 export async function runArrayDuringFault(trial: Trial, random: Random): Promise<void> {
   const run = (lines: string): Promise<string> =>

@@ -5,7 +5,8 @@ import { boxImage, carelessUser, team, waitMs } from "./cluster.ts";
 import { edits } from "./edits.ts";
 import type { Random } from "./random.ts";
 import { applyEdit } from "./releases.ts";
-import { expectNone, type Trial } from "./trial.ts";
+import { expectNone } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
 const machineMiB = 2_048;
 const site = `services:

@@ -1,5 +1,5 @@
-// One master and one agent from `mesolite init`, and a laptop with a registry and the contexts of two deployers. All names and
-// addresses exist only in the machines' namespaces, so several runs can share a host.
+// One master and one agent from `mesolite init`, and a laptop with a registry and the contexts of two deployers and two CI jobs. All
+// names and addresses exist only in the machines' namespaces, so several runs can share a host.
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { importImage } from "../docker/image.ts";
@@ -19,6 +19,8 @@ export type SoakMachines = TestMachines<"laptop" | "master" | "agent">;
 export const team = "team";
 /** The deployer of the team `careless`. */
 export const carelessUser = "carl";
+/** The tokens of CI. The second one is limited to the projects `pr-*`. */
+export const [ciUser, previewUser] = ["ci", "previews"] as const;
 export const registry = `${testNetwork}.11:5000`;
 export const boxImage = `${registry}/box:1`;
 export const hostPath = "/var/lib/shared";
@@ -54,6 +56,14 @@ export async function startCluster({ byName }: SoakMachines, release: string | u
     `mesolite team add ${team} --host-path ${hostPath} --host-path ${missingPath}; mesolite team add careless --limit disk=200MB`,
   );
   const addDeployers = async (): Promise<void> => {
+    // The last login selects the default context, so the tokens come first.
+    for (const [name, scope] of [
+      [ciUser, ""],
+      [previewUser, "--projects 'pr-*'"],
+    ]) {
+      const [token] = /mesolite_\S+/.exec(await master.run(`mesolite token create ${name} --team ${team} ${scope}`)) ?? [];
+      await eventually(`${name} logs in`, () => laptop.run(`MESOLITE_TOKEN=${token} ${login} --name ${name}`), waitMs);
+    }
     for (const name of [carelessUser, ...deployers]) {
       const { password } = await master.json<{ password: string }>(
         `mesolite user add ${name} --role deployer --group /${name === carelessUser ? "careless" : team} --json`,
@@ -68,6 +78,7 @@ export async function startCluster({ byName }: SoakMachines, release: string | u
   };
   await Promise.all([agent.setUp(`join ${agentToken}`), addDeployers()]);
   await master.run(`mesolite config set backup.repository=${backupPath} backup.schedule=off agent.cgroups_pids_limit=500`);
+  laptop.write(".gitconfig", "[user]\nname = deployer\nemail = deployer@example.com\n[init]\ndefaultBranch = main\n");
   // The commands for the tested project must not confuse its service `db` with this one.
   laptop.write("neighbour/compose.yaml", `services: { db: { image: "${boxImage}" } }`);
   await laptop.run("cd neighbour; mesolite apply");

@@ -77,7 +77,7 @@ function pathOf({ kind, target }: Mount): string {
   return kind === "sources" ? `${target}/app.log` : target;
 }
 
-function pairsOf(lines: readonly string[]): Record<string, string> {
+export function pairsOf(lines: readonly string[]): Record<string, string> {
   return Object.fromEntries(lines.map((line) => line.split("=", 2)));
 }
 

@@ -4,7 +4,8 @@ import { pickService, serviceOf } from "./edits.ts";
 import type { Service } from "./model.ts";
 import type { Random } from "./random.ts";
 import { applyTwice } from "./releases.ts";
-import { Finding, type Trial } from "./trial.ts";
+import { Finding } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
 export async function restart(trial: Trial, random: Random): Promise<void> {
   await trial.run(`mesolite restart ${trial.appOf(pickService(trial.project, random))}`);

@@ -13,9 +13,10 @@ import {
   withVolumeNames,
 } from "./model.ts";
 import type { Random } from "./random.ts";
-import { expectNone, type Trial } from "./trial.ts";
+import { expectNone } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
-const timeout = `--timeout ${waitMs / 1_000}secs`;
+export const timeout = `--timeout ${waitMs / 1_000}secs`;
 /** Scripts always pass `--yes`, so it must not count as consent to lose data. */
 export const apply = `mesolite apply --yes ${timeout}`;
 const anyOutcome: readonly Outcome[] = ["succeeded", "refused", "failed"];

@@ -4,10 +4,13 @@ import { scratchDir } from "../support/scratch.ts";
 import { actions } from "./actions.ts";
 import { drawProject } from "./checkout.ts";
 import { type Cluster, deployers, openMachines, startCluster } from "./cluster.ts";
+import { createEnvironments, environmentActions } from "./environment-actions.ts";
+import { Environments } from "./environments.ts";
 import { Random } from "./random.ts";
 import { create } from "./releases.ts";
 import { drawSteps, formatSteps, parseSteps, shrink, type Step } from "./steps.ts";
-import { Finding, Trial } from "./trial.ts";
+import { Finding, type Transcript } from "./transcript.ts";
+import { Trial } from "./trial.ts";
 
 interface Options {
   readonly minutes: number;
@@ -18,6 +21,8 @@ interface Options {
   readonly keepsGoing: boolean;
   /** Sequences to run instead of random ones. */
   readonly replays: readonly string[];
+  /** Draws only the sequences of this first action. */
+  readonly only: string | undefined;
   readonly isVerbose: boolean;
 }
 
@@ -36,6 +41,9 @@ const stepsPerProject = 15;
 const maxShrinkMs = 180_000;
 let projects = 0;
 
+/** Each kind of sequence has its own first action, and the actions that may follow. */
+const sequenceKinds = { create: Object.keys(actions), environments: Object.keys(environmentActions) };
+
 export async function runSoak(options: Options): Promise<Counts> {
   const counts = { passed: 0, failed: 0 };
   const scratch = scratchDir("soak");
@@ -44,7 +52,7 @@ export async function runSoak(options: Options): Promise<Counts> {
   });
   interrupted.catch(() => {}); // A signal can arrive while the machines boot.
   try {
-    const replays = options.replays.map((text) => parseSteps(text, Object.keys(actions)));
+    const replays = options.replays.map((text) => parseSteps(text, sequenceKinds));
     console.log(`soak: seed ${options.seed}, starting a cluster of ${options.release ?? "this checkout"}`);
     const machines = await openMachines(scratch.path, options.release);
     const work = async (): Promise<void> =>
@@ -63,16 +71,18 @@ export async function runSoak(options: Options): Promise<Counts> {
   return counts;
 }
 
-/** Yields the steps of each project. The time starts with the first one. */
-function* drawSequences({ seed, minutes }: Options): Generator<Iterable<Step>> {
-  const untilMs = performance.now() + minutes * 60_000;
-  const [firstSteps, laterSteps] = [drawSteps(["create"], seed), drawSteps(Object.keys(actions), seed)];
-  function* sequence(): Generator<Step> {
+/** Yields the steps of each project, taking the kinds in turn. The time starts with the first one, and each kind gets a share. */
+function* drawSequences({ seed, minutes, only }: Options): Generator<Iterable<Step>> {
+  const kinds = Object.entries(sequenceKinds)
+    .filter(([first]) => first === (only ?? first))
+    .map(([first, later]) => [drawSteps([first], seed), drawSteps(later, seed)] as const);
+  const endMs = performance.now() + minutes * 60_000;
+  function* sequence([firstSteps, laterSteps]: (typeof kinds)[number]): Generator<Step> {
+    const untilMs = Math.min(endMs, performance.now() + (minutes * 60_000) / kinds.length);
     yield firstSteps.next().value;
     for (let count = 0; count < stepsPerProject && performance.now() < untilMs; count++) yield laterSteps.next().value;
   }
-  do yield sequence();
-  while (performance.now() < untilMs);
+  for (let count = 0; count < kinds.length || performance.now() < endMs; count++) yield sequence(kinds[count % kinds.length]!);
 }
 
 async function soak(cluster: Cluster, sequences: Iterable<Iterable<Step>>, options: Options, counts: Counts): Promise<void> {
@@ -107,10 +117,10 @@ async function shorten(cluster: Cluster, original: Played, options: Options): Pr
 /** Performs steps on a new project, up to the first finding. */
 async function play(cluster: Cluster, sequence: Iterable<Step>, { isVerbose }: Options): Promise<Played> {
   const steps: Step[] = [];
-  let trial: Trial | undefined;
+  let trial: Transcript | undefined;
   try {
     for (const step of sequence) {
-      trial ??= new Trial(cluster, drawProject(`shop${++projects}`, new Random(step.seed)), isVerbose ? console.log : () => {});
+      trial ??= begin(cluster, step, isVerbose ? console.log : () => {});
       steps.push(step);
       if (!(await perform(trial, step))) steps.pop();
     }
@@ -124,23 +134,32 @@ async function play(cluster: Cluster, sequence: Iterable<Step>, { isVerbose }: O
   }
 }
 
+function begin(cluster: Cluster, { action, seed }: Step, log: (text: string) => void): Transcript {
+  const name = `shop${++projects}`;
+  return action === "create"
+    ? new Trial(cluster, drawProject(name, new Random(seed)), log)
+    : new Environments(cluster, name, log);
+}
+
 /** Returns whether the action applied to the project. */
-async function perform(trial: Trial, step: Step): Promise<boolean> {
+async function perform(trial: Transcript, step: Step): Promise<boolean> {
   const [startedMs, commands, results] = [performance.now(), trial.commands.length, trial.results.length];
   const random = new Random(step.seed);
-  trial.deployer = random.pick(deployers);
-  await (actions[step.action] ?? create)(trial, random);
+  if (trial instanceof Trial) {
+    trial.deployer = random.pick(deployers);
+    await (actions[step.action] ?? create)(trial, random);
+  } else if (trial instanceof Environments) await (environmentActions[step.action] ?? createEnvironments)(trial, random);
   if (trial.commands.length === commands) return false;
   await trial.write();
   const notes = [
     ...trial.results.slice(results).map(({ outcome }) => outcome),
     `${Math.round((performance.now() - startedMs) / 1_000)} s`,
   ];
-  console.log(`ok ${trial.directory} ${trial.deployer} ${formatSteps([step])} (${notes.join(", ")})`);
+  console.log(`ok ${trial.directory} ${trial.user} ${formatSteps([step])} (${notes.join(", ")})`);
   return true;
 }
 
-async function describe({ cluster, group, results, commands }: Trial): Promise<string> {
+async function describe({ cluster, group, results, commands }: Transcript): Promise<string> {
   const sections = {
     "Output of the last command": results.at(-1)?.output ?? "",
     "State of the project": (await cluster.laptop.attempt(`mesolite explain ${group}`)).output,

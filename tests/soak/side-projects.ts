@@ -6,7 +6,8 @@ import { serviceOf } from "./edits.ts";
 import { restartMachine } from "./faults.ts";
 import type { Random } from "./random.ts";
 import { apply } from "./releases.ts";
-import { Finding, type Trial } from "./trial.ts";
+import { Finding } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
 /** Gives an action a group, and removes that afterwards. The service under test is always `main`. */
 class SideProject implements AsyncDisposable {

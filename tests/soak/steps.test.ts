@@ -16,11 +16,11 @@ test("a seed determines the steps, and draws every action before it repeats one"
 
 test("printed steps can be replayed", () => {
   const steps = [{ action: "create", seed: 7 }, ...firstBatch(1)];
-  expect(parseSteps(formatSteps(steps), actions)).toEqual(steps);
+  expect(parseSteps(formatSteps(steps), { create: actions })).toEqual(steps);
 });
 
-test.each(["", "crash:1", "create:1,crash", "create:1,unknown:2"])("the steps %j are rejected", (text) => {
-  expect(() => parseSteps(text, actions)).toThrow("is not ACTION:SEED");
+test.each(["", "crash:1", "create:1,crash", "create:1,unknown:2", "other:1,crash:2"])("the steps %j are rejected", (text) => {
+  expect(() => parseSteps(text, { create: actions, other: [] })).toThrow("is not ACTION:SEED");
 });
 
 test.each(["", "b", "h", "cg", "bcdefgh"])("shrinking keeps only the necessary steps %j", async (needed) => {

@@ -16,10 +16,11 @@ export function formatSteps(steps: readonly Step[]): string {
   return steps.map(({ action, seed }) => `${action}:${seed}`).join();
 }
 
-export function parseSteps(text: string, actions: readonly string[]): Step[] {
+/** @param actions the actions that may follow each first one */
+export function parseSteps(text: string, actions: Readonly<Record<string, readonly string[]>>): Step[] {
   return text.split(",").map((word, index) => {
     const [, action = "", seed] = /^(.+):(\d+)$/.exec(word) ?? [];
-    const allowed = index === 0 ? ["create"] : actions;
+    const allowed = index === 0 ? Object.keys(actions) : (actions[text.replace(/:.*/, "")] ?? []);
     if (!allowed.includes(action)) throw new Error(`The step "${word}" is not ACTION:SEED with one of: ${allowed.join(", ")}`);
     return { action, seed: Number(seed) };
   });

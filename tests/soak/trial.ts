@@ -5,8 +5,6 @@ import { boxImage, type Cluster, curlCommand, type Deployer, team, waitMs } from
 import { type Container, containersOf, mountsOf, readReplica, runIn, writeScript } from "./containers.ts";
 import {
   type Ledger,
-  type Outcome,
-  outcomeOf,
   type Problem,
   problemsOf,
   type Project,
@@ -16,30 +14,9 @@ import {
   stoppedReplicas,
   withPhotos,
 } from "./model.ts";
+import { expectNone, Finding, Transcript } from "./transcript.ts";
 
-export class Finding extends Error {
-  readonly rule: Problem["rule"] | undefined;
-
-  constructor(problems: readonly Problem[]) {
-    super(problems.map(({ rule, text }) => `${rule}: ${text}`).join("\n"));
-    this.rule = problems[0]?.rule;
-  }
-}
-
-export function expectNone(problems: readonly Problem[]): void {
-  if (problems.length > 0) throw new Finding(problems);
-}
-
-export interface Result {
-  readonly outcome: Outcome;
-  readonly output: string;
-  readonly durationMs: number;
-}
-
-export class Trial {
-  readonly cluster: Cluster;
-  /** The name of the directory of both checkouts. */
-  readonly directory: string;
+export class Trial extends Transcript {
   /** The project that must be running. */
   project: Project;
   ledger: Ledger = {};
@@ -52,18 +29,16 @@ export class Trial {
   /** The version that the moving tag has in the registry. */
   newestImage = "";
   deployer: Deployer = "ann";
-  readonly commands: string[] = [];
-  readonly results: Result[] = [];
   readonly #checkouts: Record<Deployer, Files> = { ann: {}, bob: {} };
-  readonly #log: (text: string) => void;
-  #lastEntered = "";
   #writes = 0;
 
   constructor(cluster: Cluster, project: Project, log: (text: string) => void) {
-    this.cluster = cluster;
+    super(cluster, project.name, log);
     this.project = project;
-    this.directory = project.name;
-    this.#log = log;
+  }
+
+  get user(): string {
+    return this.deployer;
   }
 
   get group(): string {
@@ -74,22 +49,6 @@ export class Trial {
     return `${this.group}/${name}`;
   }
 
-  record(line: string): void {
-    this.commands.push(line);
-    this.#log(`$ ${line}`);
-  }
-
-  /** Runs a command in the current deployer's checkout. Any outcome that is not allowed is a finding. */
-  async run(command: string, allowed: readonly Outcome[] = ["succeeded"]): Promise<Result> {
-    const startedMs = performance.now();
-    const { status, output } = await this.cluster.laptop.attempt(this.#inCheckout(command), 2 * waitMs);
-    const result = { outcome: outcomeOf(status, output), output, durationMs: performance.now() - startedMs };
-    this.results.push(result);
-    this.#log(output.trimEnd());
-    if (allowed.includes(result.outcome)) return result;
-    throw new Finding([{ rule: "outcome", text: `"${command}": ${result.outcome}, expected: ${allowed.join(" or ")}` }]);
-  }
-
   /** Updates the current deployer's checkout. */
   async checkOut(project: Project, change = (files: Files): Files => files): Promise<void> {
     const files = change(filesOf(project, this.directory));
@@ -97,7 +56,7 @@ export class Trial {
     if (Object.keys(this.#checkouts[this.deployer]).length === 0)
       commands.unshift(`git init -q; git remote add origin ~/${this.directory}.git`);
     this.#checkouts[this.deployer] = files;
-    if (commands.length > 0) await this.cluster.laptop.run(this.#inCheckout(commands.join("\n")));
+    if (commands.length > 0) await this.prepare(commands.join("\n"));
   }
 
   async publishImage(version: string): Promise<void> {
@@ -105,7 +64,7 @@ export class Trial {
     const volume = this.project.services.flatMap(({ mounts }) => mounts).find(({ id }) => id === "image");
     const changes = `-c 'ENV VERSION=${version}'${volume ? " -c 'VOLUME /mnt/image'" : ""}`;
     const command = `docker commit ${changes} $(docker create ${boxImage}) ${tag}; docker push ${tag}; docker rmi ${tag}`;
-    await this.cluster.laptop.run(this.#inCheckout(command));
+    await this.prepare(command);
     this.newestImage = version;
   }
 
@@ -165,7 +124,6 @@ export class Trial {
     }
   }
 
-  /** Removes the project, in whatever state it is. */
   async discard(): Promise<void> {
     const { laptop } = this.cluster;
     for (const name of new Set([this.directory, this.project.name]))
@@ -174,14 +132,5 @@ export class Trial {
 
   #containers(): Promise<Container[]> {
     return containersOf(this.cluster.servers, this.group);
-  }
-
-  #inCheckout(command: string): string {
-    const path = `~/${this.deployer}/${this.directory}`;
-    const enter = `mkdir -p ${path}; cd ${path}; export MESOLITE_CONTEXT=${this.deployer}`;
-    if (enter !== this.#lastEntered) this.record(enter);
-    this.#lastEntered = enter;
-    this.record(command);
-    return `${enter}\n${command}`;
   }
 }

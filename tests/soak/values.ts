@@ -6,7 +6,8 @@ import { crashAll } from "./faults.ts";
 import { exposedValues, type Project } from "./model.ts";
 import type { Random } from "./random.ts";
 import { apply, applyEdit } from "./releases.ts";
-import { expectNone, Finding, type Trial } from "./trial.ts";
+import { expectNone, Finding } from "./transcript.ts";
+import type { Trial } from "./trial.ts";
 
 export async function undoSecretChange(trial: Trial, random: Random): Promise<void> {
   const before = trial.project;
