@@ -7,6 +7,7 @@ import { reasonCountSchema } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, string, union, unknown } from "./schema.ts";
 import { labelIssueFields } from "./service-status.ts";
 import { entitlementSchema } from "./sharing.ts";
+import { dataPlanSchema } from "./volume-operations.ts";
 import { volumeSchema } from "./volumes.ts";
 import { objectionSchema } from "./objections.ts";
 
@@ -245,6 +246,7 @@ export const planSchema = object(
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),
     secrets: array(secretPlanSchema, "The affected secrets, for `POST /v2/releases`.").optional(),
+    data: dataPlanSchema.optional(),
     keptVariables: array(string(), "The stored variables that a rollback does not return to their earlier values.").optional(),
     objections: array(objectionSchema, "The harms that make Marathon reject the change if the request has `enforce`.").optional(),
     orphans: array(string(), "The services from other Compose files of the project, which keep running.").optional(),

@@ -19,6 +19,9 @@ export const releaseStepsSchema = object(
       ),
       "The data that the deployment copies before it starts the users of the named volumes. If a copy fails, it rolls back.",
     ).optional(),
+    dataFrom: string(
+      "The ID of another project. The deployment first fills the new named volumes of the only project in `projects` from their latest backups. If that fails, it rolls back.",
+    ).optional(),
     isolateLater: array(
       string(),
       "The IDs of apps that first run with host ports and without internal networks, so that instances on Docker's bridge can reach them. The deployment then restarts them as defined.",

@@ -1,6 +1,39 @@
 import { array, boolean, enumOf, type Infer, number, object, string } from "./schema.ts";
 import { timestamp } from "./definition-parts.ts";
 
+const usedBackup = object(
+  {
+    id: string("Its ID."),
+    time: timestamp("Its time."),
+    release: number("The release of its project at that time.").optional(),
+  },
+  "The backup that was saved or is restored.",
+);
+
+export const dataPlanSchema = object(
+  {
+    from: string("The project that has the backups."),
+    volumes: array(
+      object(
+        {
+          name: string("The full name of a named volume. For `perInstance`, the app ID and the path, separated by a colon."),
+          state: enumOf(
+            ["filled", "kept", "files", "empty", "perInstance"],
+            "Only `filled` gets a backup. `kept`: the volume exists. `files`: it starts with uploaded files. `empty`: the other project lacks it, or its backups are disabled. `perInstance`: it is not a named volume.",
+          ),
+          source: string("The volume of the other project.").optional(),
+          backup: usedBackup.optional(),
+        },
+        "A volume.",
+      ),
+      "The volumes of the project.",
+    ),
+    secrets: array(string(), "The secrets and variables of the other project, on which the data may depend. None is copied."),
+  },
+  "The effect of a release's `dataFrom`.",
+).named("DataPlan");
+export type DataPlan = Infer<typeof dataPlanSchema>;
+
 const kind = enumOf(
   ["move", "backup", "restore", "export", "import", "verify", "download"],
   "What the operation does. `verify` restores a backup to a scratch directory. `download` is an export of one path in a backup.",
@@ -51,14 +84,7 @@ export const volumeOperationSchema = object(
     message: string("What the operation waits for, or why it failed. For a dry run or a success, a warning.").optional(),
     doneBytes: number("The bytes that the step has processed.").optional(),
     totalBytes: number("The bytes that the step has to process.").optional(),
-    backup: object(
-      {
-        id: string("Its ID."),
-        time: timestamp("Its time."),
-        release: number("The release of its project at that time.").optional(),
-      },
-      "The backup that was saved or is restored.",
-    ).optional(),
+    backup: usedBackup.optional(),
     isScheduled: boolean("The backup schedule started the operation.").optional(),
     startedAt: timestamp("The time of the request."),
     finishedAt: timestamp("The time at which the operation ended.").optional(),

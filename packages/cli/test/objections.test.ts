@@ -7,6 +7,7 @@ import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { cluster } from "../../marathon/test/cluster.ts";
 import { measure } from "../../marathon/test/measured-volumes.ts";
+import { run as operate } from "../../marathon/test/operated-volumes.ts";
 import { apply } from "../src/apply/apply.ts";
 import { stopOrStart } from "../src/change/change.ts";
 import { plan } from "../src/plan/plan.ts";
@@ -70,6 +71,22 @@ const db = (volumes: unknown[], name = "db", more = {}) => ({ services: { [name]
 const services = (...names: string[]) => ({ services: Object.fromEntries(names.map((name) => [name, { image: `${name}:1` }])) });
 const named = db(["data:/d"]);
 const hidden = /no longer see the data.*--accept-data-loss.*Nothing was changed/s;
+
+test("--data-from fills the volume of a new project, and names the secrets that it does not copy", async () => {
+  const { c, run, printed } = await setUp();
+  Object.assign(c.marathon.state.config, { backupRepository: "/backups" });
+  c.dispatch({ kind: "backupsChecked", listing: { backups: [], recorded: 0 } });
+  const project = { ...db(["data:/d"], "db", { secrets: ["key"] }), secrets: { key: { "x-mesolite": { generate: true } } } };
+  expect(await run(project)).toBe("applied");
+  const preview = { projectName: "pr-7", dataFrom: "shop" };
+  expect(await run(project, preview)).toContain("mesolite volumes backup /shop/data");
+  operate(c, { kind: "backup", target: "/shop/db" });
+  expect(await run(project, preview)).toBe("applied");
+  expect(printed.join("")).toMatch(
+    /Data from \/shop\n {2}\/pr-7\/data: gets the backup of \/shop\/data from .*\n.*may depend on shop\/key\n/,
+  );
+  expect([[...c.transfers.values()][0]?.transfer.kind, c.running("/pr-7/db")]).toEqual(["restore", []]);
+});
 
 describe("data", () => {
   test.each<[string, object, object]>([

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { addProjectOptions } from "../compose/project-options.ts";
+import { addProjectOptions, dataFromOption } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { filesHelp } from "./read-definitions.ts";
@@ -19,6 +19,7 @@ export function addApplyCommand(program: Command): void {
       'remove the project with its volumes and secrets after this time, such as 3d, or "never"',
       secondsOf,
     )
+    .option(...dataFromOption)
     .option("-y, --yes", "upload large files without asking")
     .option("--accept-other-files", "release a project with other Compose files, profiles or env files, and record those")
     .option("--accept-outdated-checkout", "proceed even if the checkout lacks the commit that is deployed")

@@ -3,6 +3,7 @@ import type { ConvertedProject } from "@mesolite/compose";
 import { releaseSecretsOf } from "@mesolite/compose/release-secrets";
 import type { Definition } from "./read-definitions.ts";
 import { containsCommit } from "../compose/contains-commit.ts";
+import { otherProjectId } from "../compose/project-options.ts";
 import { identifyCheckout } from "../compose/identify-checkout.ts";
 import { sourcesOf } from "../compose/recorded-sources.ts";
 
@@ -10,13 +11,14 @@ import { sourcesOf } from "../compose/recorded-sources.ts";
  * Returns a request that also carries the secrets and origins of the Compose projects, so that Marathon stores everything or
  * nothing. Returns undefined if no definition is a project.
  */
-export function releaseRequestOf(file: string, parts: readonly Definition[]): Definition | undefined {
+export function releaseRequestOf(file: string, parts: readonly Definition[], dataFrom?: string): Definition | undefined {
   const projects = parts.flatMap(({ project }) => project ?? []);
   if (projects.length === 0) return undefined;
   const { secrets, generated } = releaseSecretsOf(projects);
   const checkouts = projects.flatMap((project) => checkoutOf(project) ?? []);
   const steps: ReleaseSteps = {
     copies: projects.flatMap(({ handovers }) => handovers.map(({ from, to }) => ({ from: from.id, to }))),
+    dataFrom: dataFrom === undefined ? undefined : otherProjectId(dataFrom, projects[0]!.group.id),
     isolateLater: projects.flatMap(({ input }) => input.network?.isolateLater ?? []),
   };
   const textWith = (objections: readonly Objection[]): string => {

@@ -1,4 +1,5 @@
 /** The options that select a Compose project. All but `--group` have the same meaning as in Docker Compose. */
+import { posix } from "node:path";
 import type { Command } from "commander";
 
 export interface ProjectOptions {
@@ -12,6 +13,7 @@ export interface ProjectOptions {
   /** Seconds, or 0 for never. */
   readonly expires?: number;
   readonly imagesFrom?: string | undefined;
+  readonly dataFrom?: string | undefined;
 }
 
 export function addProjectOptions(command: Command): Command {
@@ -24,6 +26,16 @@ export function addProjectOptions(command: Command): Command {
     .option("--group <id>", "group that contains the Compose project; on a cluster, the default is your team's group");
 }
 
+export const dataFromOption = [
+  "--data-from <project>",
+  "fill the new volumes of a Compose project from the latest backups of this project",
+] as const;
+
+/** @param name an ID, or the name of a project beside the one with `ownId` */
+export function otherProjectId(name: string, ownId: string): string {
+  return posix.resolve(name.includes("/") ? "/" : posix.dirname(ownId), name);
+}
+
 /** Returns one of the flags that are set. */
 export function projectFlagIn({
   envFile,
@@ -33,6 +45,7 @@ export function projectFlagIn({
   group,
   expires,
   imagesFrom,
+  dataFrom,
 }: ProjectOptions): string | undefined {
   const flags = {
     "--env-file": envFile,
@@ -42,6 +55,7 @@ export function projectFlagIn({
     "--group": group,
     "--expires": expires,
     "--images-from": imagesFrom,
+    "--data-from": dataFrom,
   };
   return Object.entries(flags).find(([, value]) => value !== undefined)?.[0];
 }

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import type { ConvertedProject, ImagePin } from "@mesolite/compose";
 import { marathonAt, optional } from "../cluster/request.ts";
+import { otherProjectId } from "../compose/project-options.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
@@ -14,7 +15,7 @@ export async function imagesFrom(
   { group, images }: ConvertedProject,
   marathon: string,
 ): Promise<[string, ImagePin][]> {
-  const id = posix.resolve(name.includes("/") ? "/" : posix.dirname(group.id), name);
+  const id = otherProjectId(name, group.id);
   const client = marathonAt(marathon);
   const apps = (await optional(client.groups.get(id)))?.apps;
   // A release that has begun since the first request is then in the list.

@@ -19,6 +19,7 @@ export interface PlannedRequest {
 
 interface DryRunOptions {
   readonly removeOrphans?: boolean | undefined;
+  readonly dataFrom?: string | undefined;
 }
 
 type DryRunResult = Pick<PlannedRequest, "release" | "forecast"> | CommandError;
@@ -64,11 +65,11 @@ export async function dryRunAll(
 async function dryRunRequest(
   { definition, parts }: Pick<PlannedRequest, "definition" | "parts">,
   marathon: string,
-  { removeOrphans }: DryRunOptions,
+  { removeOrphans, dataFrom }: DryRunOptions,
 ): Promise<DryRunResult> {
   const [all, isQuiet] = [parts ?? [definition], parts !== undefined];
   const uploadIndex = await uploadIndexes(all, marathon);
-  const request = releaseRequestOf(definition.file, all);
+  const request = releaseRequestOf(definition.file, all, dataFrom);
   if (request) {
     const release = { ...request, uploadIndex };
     const forecast = await attempt(dryRunOf(release, marathon, { isQuiet, removeOrphans }));

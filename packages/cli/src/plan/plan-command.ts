@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
-import { addProjectOptions } from "../compose/project-options.ts";
+import { addProjectOptions, dataFromOption } from "../compose/project-options.ts";
 import { addImageOptions } from "../image/image-options.ts";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { report } from "../report.ts";
@@ -13,6 +13,7 @@ export function addPlanCommand(program: Command): void {
     .argument("[file...]", filesHelp)
     .description("Show what apply would do with the same files, without changing anything")
     .option("-f, --file <file...>", "same as the positional argument")
+    .option(...dataFromOption)
     .option("--json", "print the full plan as JSON");
   addAddresses(addProjectOptions(addImageOptions(addOrphansOption(command))))
     .addHelpText(

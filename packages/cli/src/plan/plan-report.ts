@@ -2,6 +2,7 @@ import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { machineName, withMachineNames } from "@mesolite/client";
 import { joined } from "../explain/layout.ts";
 import { volumeText } from "../volumes/volume.ts";
+import { dataLines } from "./data-lines.ts";
 import { readableDifferences, summarized } from "./readable-differences.ts";
 import { keptVariableLines, secretLines, secretReasons } from "./secret-lines.ts";
 
@@ -12,6 +13,7 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
   const lines = [
     ...secrets.map(secretLines),
     ...keptVariableLines(plan).map((line) => [line]),
+    ...(plan.data ? [dataLines(plan.data)] : []),
     ...groups.map(groupLines),
     ...apps.map((app) => appLines(app, secretReasons(secrets, app.id), isBrief)),
     ...policyLines(apps).map((line) => [line]),

@@ -39,7 +39,7 @@ export const maxGroups = 1_000;
 
 export const applyDefinitions: Change = (now, _params, request) => prepareApply(now, request, request.body);
 
-interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "originOf" | "copies" | "isolateLater"> {
+interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "originOf" | "copies" | "fill" | "isolateLater"> {
   readonly afterEdit?: ((draft: RootDraft) => Sliced<void>) | undefined;
   /** Whether to cancel conflicting deployments even if the request does not ask for that. */
   readonly isForced?: boolean;
@@ -49,7 +49,7 @@ export function* prepareApply(
   now: ReadContext,
   request: ApiRequestEvent,
   body: unknown,
-  { afterEdit, secretsOf, originOf, isForced = false, copies, isolateLater }: ApplyOptions = {},
+  { afterEdit, secretsOf, originOf, isForced = false, copies, fill, isolateLater }: ApplyOptions = {},
 ): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
@@ -82,6 +82,7 @@ export function* prepareApply(
     secretsOf,
     originOf,
     copies,
+    fill,
     isolateLater,
     continues: flag(request.query, "continues"),
     by: request,

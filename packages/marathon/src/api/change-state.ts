@@ -8,7 +8,7 @@ import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
 import type { Projects } from "../objections/reviewed-change.ts";
 
-export type PlanAdditions = Pick<Plan, "secrets" | "orphans" | "stuckServices">;
+export type PlanAdditions = Pick<Plan, "data" | "secrets" | "orphans" | "stuckServices">;
 
 /** A prepared change. The state is not modified until `make` is called. */
 export interface PreparedChange {

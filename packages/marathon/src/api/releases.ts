@@ -42,6 +42,7 @@ import { saveSecrets, type SealBody, sealValue } from "./secrets.ts";
 import { keepOrphans } from "../objections/other-files.ts";
 import { prepareOrigins } from "../releases/record-origins.ts";
 import { readJson } from "../runspec/read-json.ts";
+import { fillRequestOf } from "../volume-operations/plan-fills.ts";
 import { stuckServices } from "./stuck-services.ts";
 
 /** The body of `POST /v2/releases` as the core receives it. */
@@ -69,6 +70,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     keep = [],
     projects = {},
     copies,
+    dataFrom,
     isolateLater,
     ...unknown
   } = isObject(body) ? body : ({} as Record<string, unknown>);
@@ -86,7 +88,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
   if (!origins.ok) return err(refusalResponse(invalid(nested("/projects", origins.error.violations))));
   if ([copies, isolateLater].some((list) => Array.isArray(list) && list.length > releaseLimits.apps))
     return rejected("/", `copies and isolateLater can each have ${releaseLimits.apps} entries`);
-  const steps = readJson(releaseStepsSchema, { copies, isolateLater });
+  const steps = readJson(releaseStepsSchema, { copies, dataFrom, isolateLater });
   if (!steps.ok) return err(refusalResponse(invalid(steps.error.violations)));
   const sent: SentSecret[] = [];
   let length = 0;
@@ -122,6 +124,8 @@ export const createRelease: Change = function* (now, _params, request) {
   const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.has(id));
   if (unlisted !== undefined)
     return refused(invalid([violation("/projects", `${unlisted} is not the absolute ID of a definition`)]));
+  const fill = fillRequestOf([...projects.keys()], steps?.dataFrom);
+  if (!fill.ok) return refused(invalid([violation("/dataFrom", fill.error)]));
   const unfit = expiryRefusal(state, request, projects);
   if (unfit) return refused(unfit);
   // This objection is enforced even if the request does not ask for that.
@@ -140,6 +144,7 @@ export const createRelease: Change = function* (now, _params, request) {
   let scope: ReleaseScope | undefined;
   const { update, make } = yield* prepareApply(now, request, definitions, {
     ...steps,
+    fill: fill.value,
     isForced: stuck.length > 0,
     *afterEdit(draft) {
       if (!request.query["accept"]?.includes("removal")) orphans = yield* keepOrphans(state, draft, projects);
@@ -168,7 +173,12 @@ export const createRelease: Change = function* (now, _params, request) {
     projects,
     preview: {
       secrets: written,
-      plan: { secrets: plans, orphans: listed(orphans), stuckServices: listed(stuck) },
+      plan: {
+        data: update?.ok ? update.value.filled?.data : undefined,
+        secrets: plans,
+        orphans: listed(orphans),
+        stuckServices: listed(stuck),
+      },
     },
     make: (turn) => {
       const response = make(turn);

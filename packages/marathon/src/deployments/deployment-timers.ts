@@ -2,7 +2,7 @@
  * Timers for deployment deadlines and for the automatic promotion of canaries. A new leader restarts both timers from zero,
  * because the cluster may have been without a leader for a long time.
  */
-import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
+import { dataStepsOf, type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import { isScheduled } from "../model/instance.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { copyFailureOf } from "../state/release-copies.ts";
@@ -41,7 +41,7 @@ export function extendDeadline(turn: Turn, deploymentId: string): boolean {
     const instance = instances.get(instanceId);
     return appId in plan.change.apps && (atMs > sinceMs || (instance?.task?.id === taskId && isScheduled(instance)));
   });
-  const isCopying = (plan.copies ?? []).some(({ operationId }) => {
+  const isCopying = dataStepsOf(plan).some(({ operationId }) => {
     const { step, order, finishedAtMs = Infinity } = volumeOperationOf(turn.state, operationId) ?? { finishedAtMs: 0 };
     // Without a transfer, this step waits for the deployment.
     return finishedAtMs > sinceMs && (step !== "copying" || order !== undefined);

@@ -1,5 +1,5 @@
 /** Keeps every change on the side of a release's copy that has the data. */
-import type { Deployment, ReleaseCopy } from "../model/deployment.ts";
+import { dataSourceOf, type DataStep, dataStepsOf, type Deployment } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App, Volume } from "../runspec/app/app.ts";
 import { fullVolumeName } from "../runspec/app/named-mounts.ts";
@@ -55,20 +55,20 @@ function settingsOf(state: MarathonState, name: string, appId: string): NonNulla
 
 /** Returns the pending copies that lose their deployment in a change. */
 export function interruptedCopies(
-  pending: readonly ReleaseCopy[],
+  pending: readonly DataStep[],
   conflicting: readonly Deployment[],
   { apps }: RootChange,
   detaches: boolean,
-): readonly ReleaseCopy[] {
+): readonly DataStep[] {
   return conflicting
-    .flatMap(({ plan }) => plan.copies ?? [])
+    .flatMap(({ plan }) => dataStepsOf(plan))
     .filter((copy) => pending.includes(copy) && (!detaches || appsOfCopy(copy).some((id) => apps[id])));
 }
 
 /** Only its deployment can undo a failed copy. Without it, the users of the named volume would start without their data. */
-export function interruptionRefusal(interrupted: readonly ReleaseCopy[], { tally }: Root): Refusal | undefined {
+export function interruptionRefusal(interrupted: readonly DataStep[], { tally }: Root): Refusal | undefined {
   const needed = interrupted.find(({ to, users }) => tally.volumeUsers.get(to)?.some((id) => users.includes(id)));
   if (!needed) return undefined;
   const remedy = `Wait for the copy, or undo the release with \`mesolite volumes cancel ${needed.operationId}\``;
-  return { kind: "conflict", message: `A release is copying the data of ${needed.from.appId} to ${needed.to}. ${remedy}` };
+  return { kind: "conflict", message: `A release is copying the data of ${dataSourceOf(needed)} to ${needed.to}. ${remedy}` };
 }

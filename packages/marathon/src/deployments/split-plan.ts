@@ -15,6 +15,7 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
     toKill: pick(plan.toKill),
     unmigrated: plan.unmigrated && pick(plan.unmigrated),
     proven: plan.proven && pick(plan.proven),
+    fills: plan.fills?.filter(({ users }) => users.some((user) => appIds.has(user))),
     copies: plan.copies?.filter(({ users }) => users.some((user) => appIds.has(user))),
     isolates: plan.isolates?.filter(({ appId }) => appIds.has(appId) || !plan.change.apps[appId]),
     promoted: plan.promoted && pick(plan.promoted),

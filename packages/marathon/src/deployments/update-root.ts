@@ -4,10 +4,10 @@ import { passOnReplica } from "../instances/replica-records.ts";
 import {
   affectedApps,
   beginDeployment,
+  type DataStep,
   type Deployment,
   type DeploymentPlan,
   migrationsOf,
-  type ReleaseCopy,
 } from "../model/deployment.ts";
 import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
@@ -38,6 +38,7 @@ import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
 import { cancelVolumeOperation } from "../volume-operations/end-operation.ts";
 import { type CopyRequest, planCopies, type PlannedCopy, startCopies } from "../volume-operations/plan-copies.ts";
+import { type FillRequest, planFills, type PlannedFills } from "../volume-operations/plan-fills.ts";
 import { validateMounts } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps, destroyedBy, type Removal, removalRefusal } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
@@ -76,6 +77,8 @@ export interface UpdateOptions {
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
   /** The volumes of instances whose data the deployment copies into named volumes. */
   readonly copies?: readonly CopyRequest[] | undefined;
+  /** The project whose new volumes the deployment fills from the backups of another. */
+  readonly fill?: FillRequest | undefined;
   /** The apps that the deployment isolates in a second step. */
   readonly isolateLater?: readonly string[] | undefined;
   /** A deployment that has finished its steps, and continues with this update. It has already run the migrations. */
@@ -139,7 +142,8 @@ export interface PreparedUpdate {
   readonly parts: readonly EncodedDeployment[];
   readonly copies: readonly PlannedCopy[];
   /** The copies of other deployments that the update cancels. */
-  readonly interrupted: readonly ReleaseCopy[];
+  readonly interrupted: readonly DataStep[];
+  readonly filled: PlannedFills | undefined;
   /** The stored variables that a rollback does not return to their earlier values. */
   readonly keptVariables: KeptVariables["keptVariables"];
   readonly outdatedVariables: KeptVariables["outdatedVariables"];
@@ -208,6 +212,9 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const planned = options.by === "marathon" ? ok([]) : yield* planCopies(now, after, options.copies ?? [], options.by);
   if (!planned.ok) return planned;
   const copies = planned.value;
+  const fill = options.fill && options.by !== "marathon" ? yield* planFills(now, after, options.fill, options.by) : ok(undefined);
+  if (!fill.ok) return fill;
+  const filled = fill.value;
   const isolates = [...deferred, ...(isBackward || options.detaches ? [] : inheritedIsolation(conflicting, diff))];
   const restarting = unfinishedRestarts(conflicting, after);
   // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the
@@ -227,6 +234,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...planDeployment(options.secondStepOf?.plan.id ?? state.random.uuid(), after, change, options.toKill ?? {}, mustRestart),
     ...(principal !== undefined && { principal }),
     ...(copies.length > 0 && { copies: copies.map(({ copy }) => copy) }),
+    ...(filled && filled.fills.length > 0 && { fills: filled.fills }),
     ...(isolates.length > 0 && { isolates }),
   };
   const steps = options.reorder?.(forward.steps) ?? forward.steps;
@@ -241,7 +249,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const { removal, by } = options;
   const obstacle = removal?.withVolumes && by !== "marathon" && removalRefusal(state, by, removal, change);
   if (obstacle) return err(obstacle);
-  const update = { deployment, after, removal, isRestore: options.isRestore === true, copies, interrupted, ...variables };
+  const update = { deployment, after, removal, isRestore: options.isRestore === true, copies, filled, interrupted, ...variables };
   if (now.isDryRun) return ok({ ...update, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;
@@ -259,7 +267,7 @@ function* partsOf(
   sets: readonly ReadonlySet<string>[],
 ): Sliced<EncodedDeployment[]> {
   const parts: EncodedDeployment[] = [];
-  if (whole.copies ?? whole.isolates) return parts; // These steps can span the sets.
+  if (whole.copies ?? whole.fills ?? whole.isolates) return parts; // These steps can span the sets.
   if (sets.length < 2 || sets.length > maxRunningDeployments(state)) return parts;
   for (const appIds of sets) {
     const plan = planOfApps(whole, appIds, parts.length === 0 ? whole.id : state.random.uuid());
@@ -302,7 +310,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   for (const other of conflicting)
     if (other !== options.secondStepOf) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
   for (const { operationId } of prepared.interrupted) cancelVolumeOperation(turn, { id: operationId });
-  startCopies(turn, prepared.copies);
+  startCopies(turn, [...prepared.copies.map(({ operation }) => operation), ...(prepared.filled?.operations ?? [])]);
   const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= maxRunningDeployments(turn.state);
   for (const part of fitsParts ? parts : [{ deployment, bytes: encoded.deployment }])
     startDeployment(turn, part.deployment, part.bytes);

@@ -66,16 +66,33 @@ export interface DeploymentPlan {
   /** The apps whose canaries are promoted. */
   readonly promoted?: Readonly<Record<string, true>> | undefined;
   readonly copies?: readonly ReleaseCopy[] | undefined;
+  readonly fills?: readonly ReleaseFill[] | undefined;
   /** After its last step, the deployment continues with a second plan, which isolates these apps. */
   readonly isolates?: readonly DeferredIsolation[] | undefined;
 }
 
 /** A volume operation that must fill a named volume before its users are deployed. If it fails, the deployment fails. */
+export type DataStep = ReleaseCopy | ReleaseFill;
+
 export interface ReleaseCopy {
   readonly from: VolumeOrigin;
   readonly to: string;
   readonly users: readonly string[];
   readonly operationId: string;
+}
+
+/** The data comes from a backup of another project. */
+export interface ReleaseFill extends Omit<ReleaseCopy, "from"> {
+  readonly project: string;
+}
+
+export function dataStepsOf({ copies = [], fills = [] }: DeploymentPlan): readonly DataStep[] {
+  return fills.length === 0 ? copies : [...copies, ...fills];
+}
+
+/** Returns the app or the project whose data a step copies. */
+export function dataSourceOf(step: DataStep): string {
+  return "from" in step ? step.from.appId : step.project;
 }
 
 export interface DeferredIsolation {

@@ -76,6 +76,8 @@ export interface VolumeOperationRecord extends Pick<
   readonly sets: readonly VolumeSet[];
   /** Set for the restore of a release. Its source is still in use, so the operation stops that instance too. */
   readonly copiedFrom?: VolumeOrigin | undefined;
+  /** Set for the restore with which a release fills new volumes from another project's backups. */
+  readonly isFill?: true | undefined;
   /** The agent of the new volumes. Without it, Marathon chooses one. */
   readonly to?: AgentInfo | undefined;
   /** The apps that stop because they depend on `migrations`. */

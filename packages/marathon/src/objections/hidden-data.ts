@@ -169,7 +169,8 @@ function uncopied({ state, update }: ReviewedChange, old: DataMount, { appId: id
 
 /** If the change cancels a copy, the data of its named volume is still in the original. */
 function beforeCopy({ update }: ReviewedChange, mount: DataMount): DataMount {
-  const { from } = update.interrupted.find(({ to }) => mount.kind === "named" && to === mount.source) ?? {};
+  const copies = update.interrupted.filter((step) => "from" in step);
+  const { from } = copies.find(({ to }) => mount.kind === "named" && to === mount.source) ?? {};
   const original: DataMount = from ? { ...mount, kind: "instance", appId: from.appId, source: from.containerPath } : mount;
   const owner = from && update.after.apps.get(from.appId);
   // When the original returns to its service, the other users lose nothing that they have ever seen.

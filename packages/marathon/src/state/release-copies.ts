@@ -1,8 +1,9 @@
 /**
  * A release can copy the volume of an instance into a named volume. Until the copy has switched, the data is in the original, and
  * no task may mount the named volume. Afterwards it is in the named volume, and no earlier definition may mount the original.
+ * A fill from a backup is such a copy without an original.
  */
-import type { DeploymentPlan, ReleaseCopy } from "../model/deployment.ts";
+import { dataSourceOf, type DataStep, dataStepsOf, type DeploymentPlan } from "../model/deployment.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
@@ -11,22 +12,26 @@ import { volumeOperationOf } from "./volume-operation-state.ts";
 import type { NamedVolumeRecord } from "./volume-state.ts";
 
 /** Returns the copies that have not switched, including those that have failed. */
-export function pendingCopies(state: MarathonState, { copies = [] }: DeploymentPlan): readonly ReleaseCopy[] {
-  return copies.filter((copy) => !hasSwitched(state, copy));
+export function pendingCopies(state: MarathonState, plan: DeploymentPlan): readonly DataStep[] {
+  return dataStepsOf(plan).filter((copy) => !hasSwitched(state, copy));
 }
 
-export function hasSwitched(state: MarathonState, { to, from }: ReleaseCopy): boolean {
-  return state.volumes.named.get(to)?.copiedFrom?.version === from.version;
+export function hasSwitched(state: MarathonState, copy: DataStep): boolean {
+  const named = state.volumes.named.get(copy.to);
+  if ("from" in copy) return named?.copiedFrom?.version === copy.from.version;
+  // Only a limited number of finished operations is kept.
+  const step = volumeOperationOf(state, copy.operationId)?.step;
+  return step === undefined ? named !== undefined : step === "starting" || step === "done";
 }
 
 /** Returns the pending copies of the deployment that changes an app. */
-export function pendingCopiesOf(state: MarathonState, appId: string): readonly ReleaseCopy[] {
+export function pendingCopiesOf(state: MarathonState, appId: string): readonly DataStep[] {
   return state.deployments.ofApp(appId).flatMap(({ plan }) => pendingCopies(state, plan));
 }
 
 /** Returns the app that has the original, and those that mount the named volume. */
-export function appsOfCopy({ from, users }: ReleaseCopy): readonly string[] {
-  return [from.appId, ...users];
+export function appsOfCopy(copy: DataStep): readonly string[] {
+  return "from" in copy ? [copy.from.appId, ...copy.users] : copy.users;
 }
 
 /** Returns an error message if a copy of the deployment has ended without switching. */
@@ -34,7 +39,7 @@ export function copyFailureOf(state: MarathonState, plan: DeploymentPlan): strin
   const failed = pendingCopies(state, plan).find(({ operationId }) => !state.volumeOperations.active.has(operationId));
   if (!failed) return undefined;
   const { message = "The copy was cancelled" } = volumeOperationOf(state, failed.operationId) ?? {};
-  return `the data of ${failed.from.appId} was not copied to ${failed.to}, and is unchanged. ${message}`;
+  return `the data of ${dataSourceOf(failed)} was not copied to ${failed.to}, and is unchanged. ${message}`;
 }
 
 /** Returns the named volumes that have received the data of a definition since it was written, by the path of the original. */

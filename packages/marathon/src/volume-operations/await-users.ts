@@ -22,7 +22,7 @@ const slowStartMs = 15_000;
 const maxFailures = 3;
 
 export function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
-  if (record.copiedFrom) return endOperation(turn, record, "done"); // The release waits for its users itself.
+  if (record.copiedFrom ?? record.isFill) return endOperation(turn, record, "done"); // The release waits for its users itself.
   const { state, nowMs } = turn;
   const migrations = (record.migrations ?? []).flatMap((id) => state.root.apps.get(id) ?? []);
   const due = migrations.filter(({ id }) => state.dueMigrations.has(id));

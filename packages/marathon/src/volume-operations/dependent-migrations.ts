@@ -9,11 +9,12 @@ import type { Turn } from "../turn.ts";
 import { releaseDependants, repeatMigration } from "../versions/record-completion.ts";
 import { usersOf } from "./volume-sets.ts";
 
-type Operation = Pick<VolumeOperationRecord, "kind" | "sets" | "request" | "copiedFrom">;
+type Operation = Pick<VolumeOperationRecord, "kind" | "sets" | "request" | "copiedFrom" | "isFill">;
 
 /** Returns the migrations that mount the replaced data, or depend on an app that does. */
-export function migrationsOfData(state: MarathonState, { kind, sets, copiedFrom }: Operation): readonly App[] {
-  if ((kind !== "restore" && kind !== "import") || copiedFrom) return [];
+export function migrationsOfData(state: MarathonState, { kind, sets, copiedFrom, isFill }: Operation): readonly App[] {
+  // A release runs its migrations itself.
+  if ((kind !== "restore" && kind !== "import") || copiedFrom || isFill) return [];
   const replaced = sets.filter(({ parts }) => parts.some(getsOtherData));
   const users = usersOf(state, replaced).map(({ id }) => id);
   return migrationsAbove(state.root, users);

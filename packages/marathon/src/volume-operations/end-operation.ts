@@ -3,6 +3,7 @@ import { recordHistory } from "../history/record-history.ts";
 import { minPollIntervalMs, recordDeletion, requestCleanup } from "../instances/volume-records.ts";
 import { topGroupOf } from "../runspec/app/named-mounts.ts";
 import { resetDelay } from "../scaling/launch-backoff.ts";
+import { dataStepsOf } from "../model/deployment.ts";
 import { isIrreversible, isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -47,7 +48,7 @@ export function endOperation(
   }
   enterStep(turn, { ...record, finishedAtMs: turn.nowMs }, step, message);
   for (const { plan } of step === "done" ? [] : turn.state.deployments.ofApps(record.stops))
-    if (plan.copies?.some(({ operationId }) => operationId === id))
+    if (dataStepsOf(plan).some(({ operationId }) => operationId === id))
       setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
   const similar = [...finished.values()].filter(({ isScheduled }) => !isScheduled === !record.isScheduled);
   for (const old of fairSurplus(similar, maxFinished, ({ target }) => topGroupOf(target))) {

@@ -141,8 +141,8 @@ function copyProblem(state: MarathonState, after: Root, original: Selection, nam
   return isBeingCreated(state, set) ? "the original is being created. Retry when its task has started" : undefined;
 }
 
-export function startCopies(turn: Turn, copies: readonly PlannedCopy[]): void {
-  for (const { operation } of copies) {
+export function startCopies(turn: Turn, operations: readonly VolumeOperationRecord[]): void {
+  for (const operation of operations) {
     const sequence = turn.state.volumeOperations.nextSequence;
     enterStep(turn, { ...operation, sequence, batch: sequence }, "waiting");
   }

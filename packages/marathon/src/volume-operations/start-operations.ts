@@ -32,6 +32,11 @@ export function restartIfAgentLost(turn: Turn, record: VolumeOperationRecord): b
   if (kind !== "restore" || step === "starting" || request.to !== undefined) return false;
   const chosen = to ? to.agentId === homeOf(record)?.agentId && to : record.sets[0]?.next?.agent;
   if (!chosen || !isAgentDown(turn.state, chosen.agentId)) return false;
+  // The request of a fill names only one of its volumes. Its release fails, and can be repeated.
+  if (record.isFill) {
+    endOperation(turn, record, "failed", `${machineOf(chosen)} is not reachable`);
+    return true;
+  }
   const caller = principal === undefined ? undefined : { principal };
   const planned = planVolumeOperations(turn, request, { caller, waitsForCapacity, replaces: record });
   if (planned.ok) {
