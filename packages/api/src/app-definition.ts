@@ -1,5 +1,5 @@
 /** Every field of an app, in the order in which Marathon returns them. No default is applied at parse time, because updates may be partial. */
-import { maxBeforeKillSeconds } from "@mesolite/base";
+import { bindOptions, maxBeforeKillSeconds } from "@mesolite/base";
 import { appSchedule } from "./app-schedule.ts";
 import { autoscaleSchema } from "./autoscale.ts";
 import {
@@ -108,6 +108,12 @@ const volume = object(
     createHostPath: boolean(
       "With `false`, a task starts only where its absolute `hostPath` exists. Otherwise, Docker creates a missing one. Mesolite only.",
     ).optional("`true`"),
+    bindOptions: array(
+      enumOf(bindOptions, "An option of Docker's bind mounts."),
+      "The SELinux label (`z`, `Z`) and the mount propagation in a `DOCKER` container. Only `z` works without an absolute `hostPath`. Mesolite only.",
+    )
+      .max(2)
+      .optional(),
     persistent: persistentVolume.optional(),
     named: namedVolume.optional(),
     files: uploadedFiles.optional(),
@@ -434,6 +440,18 @@ export const appFields = object(
     taskKillGracePeriodSeconds: natural("The time between SIGTERM and SIGKILL when a task is killed.").optional(
       "set by the agent",
     ),
+    afterStart: array(
+      object({
+        args: array(string(), "The program and its arguments, which are run without a shell.").min(1),
+        env: record(string(), "Variables in addition to those of the container.").optional(),
+        workdir: text("The working directory.").optional("that of the container"),
+        user: text("The user in the container.").optional("that of the container"),
+        privileged: boolean("Whether the command has all capabilities.").optional("`false`"),
+      }),
+      "Commands that run in order in each new `DOCKER` container, for up to an hour each. The task is running once all have succeeded, and fails if one fails. Mesolite only.",
+    )
+      .max(20)
+      .optional(),
     beforeKill: object(
       {
         cmd: text("The shell command."),

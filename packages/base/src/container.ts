@@ -152,12 +152,17 @@ export interface UploadQuery extends Pick<UploadSource, "uri" | "earlier"> {
   readonly index?: string | undefined;
 }
 
+/** The options of Docker's bind mounts that set an SELinux label or the propagation of mounts. */
+export const bindOptions = ["z", "Z", "slave", "rslave", "shared", "rshared"] as const;
+
 export interface ContainerVolume {
   /** Uploaded files. They are placed in `persistentRoot` if that is set, and otherwise in a copy for this container. */
   readonly files?: UploadSource;
   readonly hostPath?: string;
   /** The launch fails if the host path is missing. */
   readonly mustExist?: boolean;
+  /** Some of `bindOptions`. */
+  readonly bindOptions?: readonly string[];
   /** The host path is a directory that several containers share. The first container creates it. */
   readonly isShared?: boolean;
   /** Whether the host path holds data that outlives tasks. If such a path is missing, the container must not start. */

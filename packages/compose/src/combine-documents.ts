@@ -3,7 +3,7 @@ import { dirname, join, normalize } from "node:path";
 import { withDerivedServices } from "./derived-services.ts";
 import { interpolateTree } from "./interpolate.ts";
 import { mergeNodes } from "./merge-nodes.ts";
-import { field, itemsOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { field, itemsOf, optionalField, requiredField, textOf, refuseOtherKeys } from "./node-values.ts";
 import { type MapNode, type Node, parseDocuments, type Scope } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { withEnvFiles } from "./project-variables.ts";
@@ -40,7 +40,7 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
   function included(item: Node, outer: Scope, depth: number): Node {
     if (depth === maxDepth) throw new InvalidValue(item, tooDeep);
     const options = item.kind === "map" ? item : undefined;
-    warnOfOtherKeys(options, ["path", "project_directory", "env_file"], problems);
+    refuseOtherKeys(options, ["path", "project_directory", "env_file"], problems);
     const paths = options ? itemsOf(field(options, "path")) : [item];
     if (!paths[0]) throw new InvalidValue(item, '"path" is missing');
     for (const path of paths)

@@ -23,7 +23,8 @@ import { projectRoutesOf, type ServiceRoutes } from "./project-routes.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { withLabelRoutes } from "./published-ports.ts";
 import { mentionedHosts, type References } from "./references.ts";
-import { beforeKillOf, commandOf, environmentOf, gpuVariablesOf, type Label, labelsOf, scaleOf } from "./service-fields.ts";
+import { commandOf, environmentOf, gpuVariablesOf, type Label, labelsOf, scaleOf } from "./service-fields.ts";
+import { afterStartOf, beforeKillOf } from "./service-hooks.ts";
 import { type ServiceImage, serviceImageOf } from "./service-image.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { lifecycleOf } from "./service-lifecycle.ts";
@@ -207,6 +208,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     ...lifecycle.fields,
     ...read(() => sidecarFieldsOf(node, project)),
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
+    afterStart: read(afterStartOf),
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),
     labels: unlessEmpty(labelTexts),

@@ -1,6 +1,6 @@
 /** Reads the entries of `ports` and `expose`. */
 import { type ListenPorts, maxRangePorts, parseListen } from "@mesolite/api";
-import { field, itemsOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { field, itemsOf, optionalField, requiredField, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 
@@ -108,7 +108,7 @@ function shortSyntax(node: Node): PortText {
 }
 
 function longSyntax(node: Node, problems: Problems): PortText {
-  warnOfOtherKeys(node, ["target", "published", "protocol", "host_ip", "mode", "name", "app_protocol"], problems);
+  refuseOtherKeys(node, ["target", "published", "protocol", "host_ip", "mode", "name", "app_protocol"], problems);
   const [published, protocol, hostIp, mode] = ["published", "protocol", "host_ip", "mode"].map((key) =>
     optionalField(node, key, textOf),
   );

@@ -9,7 +9,7 @@ import {
   pairsOf,
   requiredField,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { MapNode, Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
@@ -128,11 +128,11 @@ const catchUpSeconds = 31_536_000;
 function serviceOfJob(job: Node, problems: Problems): Node {
   refuseKeys(job, [...serviceKeys, "ports"], "a job", problems);
   const triggers = requiredField(job, "triggers");
-  warnOfOtherKeys(triggers, ["manual", "schedule"], problems);
+  refuseOtherKeys(triggers, ["manual", "schedule"], problems);
   const entries = itemsOf(field(triggers, "schedule")).map((node) =>
     node.kind === "map" ? node : nodeOf(mapping({ cron: node }), node),
   );
-  for (const entry of entries) warnOfOtherKeys(entry, ["cron", "timezone", "concurrency", "missed_fires"], problems);
+  for (const entry of entries) refuseOtherKeys(entry, ["cron", "timezone", "concurrency", "missed_fires"], problems);
   /** The schedules of an app share their settings. @param choices starts with the default */
   function setting(key: string, choices: readonly string[], isOpen = false): string | undefined {
     const values = entries.map((entry) => optionalField(entry, key, textOf) ?? choices[0]);

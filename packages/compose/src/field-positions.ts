@@ -7,6 +7,8 @@ import type { Position } from "./problems.ts";
 const keysOfField: Readonly<Record<string, readonly string[]>> = {
   networks: ["network_mode", "networks"],
   expose: ["ports", "labels"],
+  afterStart: ["post_start"],
+  constraints: ["deploy"],
   labels: ["labels"],
   cpus: ["deploy", "cpus"],
   gpus: ["gpus", "deploy"],

@@ -82,6 +82,12 @@ export function numberOf(node: Node): number {
   return Number(matching(node, /^(\d{1,9}(\.\d*)?|\.\d+)$/, "a number")[0]);
 }
 
+/** Reads permission bits. As in Compose, only a number with a leading 0 is octal. */
+export function modeOf(node: Node): number {
+  const [, octal] = /^0o?([0-7]{1,4})$/i.exec(textOf(node)) ?? [];
+  return (octal === undefined ? countOf(node) : Number.parseInt(octal, 8)) & 0o1777;
+}
+
 /** Rounds up to whole MiB. */
 export function mibOf(node: Node): number {
   const [, amount, unit] = matching(node, /^(\d{1,15}(?:\.\d+)?) ?(?:([kmgt])i?)?b?$/i, "a size such as 512m or 2g");
@@ -146,7 +152,7 @@ export function refusalText(reason = "not supported"): string {
 }
 
 /** Refuses each key of a mapping that is neither supported nor an extension. */
-export function warnOfOtherKeys(node: Node | undefined, supported: readonly string[], problems: Problems): void {
+export function refuseOtherKeys(node: Node | undefined, supported: readonly string[], problems: Problems): void {
   for (const [key, value] of entriesOf(node))
     if (value.kind !== "null" && !supported.includes(key) && (!key.startsWith("x-") || key === "x-mesolite"))
       problems.error(value, refusalText());

@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import { networkIdOf, teamNetworkName } from "@mesolite/base";
 import { idSegmentOf, type Project } from "./load-project.ts";
-import { booleanOf, entriesOf, field, optionalField, refusalText, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, entriesOf, field, optionalField, refusalText, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 
 export interface ProjectNetwork {
@@ -33,7 +33,7 @@ function declaredNetwork(key: string, node: Node, project: Project): ProjectNetw
   const read = <T>(name: string, convert: (value: Node) => T): T | undefined =>
     problems.attempt(() => optionalField(node, name, convert));
   const keys = ["name", "external", "internal", "driver", "attachable", "ipam", "labels", "enable_ipv4", "enable_ipv6"];
-  warnOfOtherKeys(node, keys, problems);
+  refuseOtherKeys(node, keys, problems);
   const refuse = (name: string, isUnsupported: (value: Node) => boolean, reason: string): void =>
     read(name, (value) => void (isUnsupported(value) && problems.error(value, refusalText(`not supported; ${reason}`))));
   const isDefault = ([name, value]: readonly [string, Node]): boolean => name === "driver" && textOf(value) === "default";

@@ -23,6 +23,7 @@ const fieldsOfKeys: Readonly<Record<string, readonly string[]>> = {
   command: ["/args"],
   entrypoint: ["/args", parameters],
   healthcheck: ["/healthChecks", parameters],
+  post_start: ["/afterStart"],
   pre_stop: ["/beforeKill"],
   logging: [parameters],
   annotations: [parameters],

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import type { Volume } from "@mesolite/api";
 import { anonymousName, sharedAnonymousName } from "./anonymous-volumes.ts";
 import type { Project } from "./load-project.ts";
-import { booleanOf, field, jsonOf, mibOf, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, field, jsonOf, mibOf, optionalField, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
@@ -174,9 +174,9 @@ function holderOf(path: string, { cluster }: Project): Holder | undefined {
 }
 
 function settingsOf(declaration: Node, { problems }: Project): ProjectVolume["settings"] {
-  warnOfOtherKeys(declaration, ["driver", "external", "name", "labels", "driver_opts", "x-mesolite"], problems);
+  refuseOtherKeys(declaration, ["driver", "external", "name", "labels", "driver_opts", "x-mesolite"], problems);
   const extension = field(declaration, "x-mesolite");
-  warnOfOtherKeys(extension, ["size", "type", "backup", "perReplica"], problems);
+  refuseOtherKeys(extension, ["size", "type", "backup", "perReplica"], problems);
   // A number without a unit means MiB, as in an app definition.
   const size = optionalField(extension, "size", (node) => (/^\d+$/.test(textOf(node)) ? Number(textOf(node)) : mibOf(node)));
   return { size, type: optionalField(extension, "type", textOf), backup: optionalField(extension, "backup", jsonOf) };

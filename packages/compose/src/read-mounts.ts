@@ -1,5 +1,6 @@
 /** Reads the `volumes`, `volumes_from`, `secrets` and `configs` of the services. */
 import { isAbsolute, posix, relative, resolve } from "node:path";
+import { bindOptions } from "@mesolite/base";
 import { appSegmentOf, pathOf, type Project } from "./load-project.ts";
 import {
   booleanOf,
@@ -9,14 +10,15 @@ import {
   itemsOf,
   jsonOf,
   mibOf,
+  modeOf,
   optionalField,
   refusalText,
   requiredField,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
-import { InvalidValue } from "./problems.ts";
+import { InvalidValue, type Problems } from "./problems.ts";
 import { sharedAnonymousPaths } from "./anonymous-volumes.ts";
 import { withSlashes } from "./read-file.ts";
 
@@ -34,6 +36,7 @@ export interface Mount {
   readonly subpath?: string | undefined;
   /** `create_host_path: false` */
   readonly mustExist?: boolean | undefined;
+  readonly bindOptions?: readonly string[] | undefined;
   /** The backup settings of a path on the agent. */
   readonly backup?: unknown;
   readonly tmpfsOptions?: string | undefined;
@@ -171,8 +174,15 @@ export function localKeyOf(node: Node, given: string, { directory, workingDirect
   return key === "" ? "." : /^\.\.(\/|$)/.test(key) ? key : `./${key}`;
 }
 
-/** These are defaults, or concern only SELinux and Docker Desktop. */
-const silentOptions = ["ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent", "private", "rprivate"];
+/** These are defaults, or concern only Docker Desktop. */
+const silentOptions = ["ro", "rw", "nocopy", "cached", "delegated", "consistent", "private", "rprivate"];
+
+function bindOptionsOf(options: readonly string[], node: Node, problems: Problems): readonly string[] {
+  for (const option of options)
+    if (![...silentOptions, ...bindOptions].includes(option))
+      problems.error(node, refusalText(`the option "${option}" is not supported`));
+  return bindOptions.filter((option) => options.includes(option));
+}
 
 /** `[SOURCE:]TARGET[:OPTIONS]` */
 function shortSyntax(node: Node, { problems }: Project): Mount {
@@ -182,8 +192,6 @@ function shortSyntax(node: Node, { problems }: Project): Mount {
     throw new InvalidValue(node, `expected [SOURCE:]TARGET[:OPTIONS], got "${textOf(node)}"`);
   const [source = "", target = "", optionText] = parts.length === 1 ? ["", ...parts] : parts;
   const options = optionText?.split(",") ?? [];
-  for (const option of options)
-    if (!silentOptions.includes(option)) problems.error(node, refusalText(`the option "${option}" is not supported`));
   return {
     node,
     type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume",
@@ -191,19 +199,23 @@ function shortSyntax(node: Node, { problems }: Project): Mount {
     target,
     isReadOnly: options.includes("ro"),
     isNoCopy: options.includes("nocopy"),
+    bindOptions: bindOptionsOf(options, node, problems),
   };
 }
 
 function longSyntax(node: Node, { problems }: Project): Mount {
-  warnOfOtherKeys(
+  refuseOtherKeys(
     node,
     ["type", "source", "target", "read_only", "volume", "tmpfs", "bind", "consistency", "x-mesolite"],
     problems,
   );
-  warnOfOtherKeys(field(node, "x-mesolite"), ["backup"], problems);
-  warnOfOtherKeys(field(node, "bind"), ["create_host_path", "selinux"], problems);
-  warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy", "labels"], problems);
-  warnOfOtherKeys(field(node, "tmpfs"), ["size", "mode"], problems);
+  refuseOtherKeys(field(node, "x-mesolite"), ["backup"], problems);
+  const bind = field(node, "bind");
+  const isRecursive = optionalField(bind, "recursive", textOf) === "enabled";
+  refuseOtherKeys(bind, ["create_host_path", "selinux", "propagation", ...(isRecursive ? ["recursive"] : [])], problems);
+  const options = ["selinux", "propagation"].flatMap((key) => optionalField(bind, key, textOf) || []);
+  refuseOtherKeys(field(node, "volume"), ["subpath", "nocopy", "labels"], problems);
+  refuseOtherKeys(field(node, "tmpfs"), ["size", "mode"], problems);
   const subpath = optionalField(field(node, "volume"), "subpath", textOf);
   if (subpath?.split("/").includes("..")) throw new InvalidValue(node, 'subpath must not contain ".."');
   const type = textOf(requiredField(node, "type"));
@@ -216,7 +228,8 @@ function longSyntax(node: Node, { problems }: Project): Mount {
     target: textOf(requiredField(node, "target")),
     isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
     isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
-    mustExist: optionalField(field(node, "bind"), "create_host_path", booleanOf) === false,
+    mustExist: optionalField(bind, "create_host_path", booleanOf) === false,
+    bindOptions: bindOptionsOf(options, node, problems),
     subpath,
     backup: optionalField(field(node, "x-mesolite"), "backup", jsonOf),
     tmpfsOptions: [
@@ -231,7 +244,7 @@ function longSyntax(node: Node, { problems }: Project): Mount {
 function fileMount(node: Node, type: "secrets" | "configs", { problems }: Project): Mount {
   const options = node.kind === "map" ? node : undefined;
   const accessKeys = ["mode", "uid", "gid", ...(type === "secrets" ? ["x-mesolite"] : [])];
-  warnOfOtherKeys(options, ["source", "target", ...accessKeys], problems);
+  refuseOtherKeys(options, ["source", "target", ...accessKeys], problems);
   const { source, target } = placeOfFile(node, type);
   const [uid, gid] = ["uid", "gid"].map((key) => optionalField(options, key, countOf));
   return { node, type, source, target, isReadOnly: true, access: { mode: optionalField(options, "mode", modeOf), uid, gid } };
@@ -249,9 +262,4 @@ export function declarationOf(section: string, name: string, use: Node, { root }
   const declaration = entriesOf(field(root, section)).find(([key]) => key === name)?.[1];
   if (!declaration) throw new InvalidValue(use, `"${name}" is not declared; add it to the top-level key "${section}"`);
   return declaration;
-}
-
-function modeOf(node: Node): number {
-  const [, octal] = /^0o?([0-7]{1,4})$/.exec(textOf(node)) ?? [];
-  return (octal === undefined ? countOf(node) : Number.parseInt(octal, 8)) & 0o1777;
 }

@@ -11,7 +11,7 @@ import {
   pairsOf,
   requiredField,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
@@ -27,7 +27,7 @@ export function environmentOf(service: Node, project: Project, onFile?: (file: E
   const env = new Map<string, string>();
   for (const item of itemsOf(field(service, "env_file"))) {
     const options = item.kind === "map" ? item : undefined;
-    warnOfOtherKeys(options, ["path", "required", "format"], problems);
+    refuseOtherKeys(options, ["path", "required", "format"], problems);
     const path = pathOf(options ? requiredField(options, "path") : item);
     // The stored variables are a part of the project's .env.
     const isOwn = resolve(project.workingDirectory, path) === resolve(project.directory, ".env");

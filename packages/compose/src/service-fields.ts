@@ -1,19 +1,5 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
-import { shellWord } from "@mesolite/base";
-import {
-  countOf,
-  entriesOf,
-  field,
-  itemsOf,
-  mibOf,
-  numberOf,
-  optionalField,
-  pairsOf,
-  requiredField,
-  textOf,
-  warnOfOtherKeys,
-  wordsOf,
-} from "./node-values.ts";
+import { countOf, field, itemsOf, mibOf, numberOf, optionalField, textOf, refuseOtherKeys, wordsOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { microsecondsOf } from "./service-keys.ts";
@@ -34,21 +20,6 @@ export function commandOf(service: Node, problems: Problems): ServiceCommand {
   );
   const leading = entrypoint?.slice(1) ?? [];
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
-}
-
-/** Converts `pre_stop`. */
-export function beforeKillOf(service: Node, problems: Problems): object | undefined {
-  const commands = itemsOf(field(service, "pre_stop")).map((hook) => {
-    warnOfOtherKeys(hook, ["command", "working_dir", "environment"], problems);
-    const variables = entriesOf(optionalField(hook, "environment", pairsOf)).flatMap(([name, value]) =>
-      value.kind === "null" ? [] : `${name}=${textOf(value)}`,
-    );
-    const words = [...(variables.length > 0 ? ["env", ...variables] : []), ...wordsOf(requiredField(hook, "command"), problems)];
-    const directory = optionalField(hook, "working_dir", textOf);
-    return `${directory === undefined ? "" : `cd ${shellWord(directory)} && `}exec ${words.map(shellWord).join(" ")}`;
-  });
-  if (commands.length === 0) return undefined;
-  return { cmd: commands.length === 1 ? commands[0] : commands.map((command) => `(${command})`).join(" && ") };
 }
 
 /** Returns the CPUs that `cpu_quota` allows. */
@@ -83,7 +54,7 @@ function gpusOf(requests: readonly Node[], problems: Problems): number {
   for (const request of requests) {
     const options = request.kind === "map" ? request : undefined;
     const [count, ids] = [field(options, "count"), itemsOf(field(options, "device_ids"))];
-    warnOfOtherKeys(options, ["capabilities", "count", "device_ids", "driver"], problems);
+    refuseOtherKeys(options, ["capabilities", "count", "device_ids", "driver"], problems);
     const driver = optionalField(options, "driver", textOf) || "nvidia";
     const isNvidia = driver === "cdi" ? ids.every((id) => textOf(id).startsWith("nvidia.com/gpu=")) : driver === "nvidia";
     const other = capabilitiesOf(request).find((name) => !["gpu", "nvidia", ...driverCapabilities].includes(name));
@@ -111,7 +82,7 @@ export function scaleOf(service: Node, problems: Problems): Record<string, unkno
   const [limits, reservations] = [field(resources, "limits"), field(resources, "reservations")];
   // Only Swarm uses these keys, so ignoring them is no difference from Compose.
   const ofSwarm = ["endpoint_mode", "rollback_config", "update_config"];
-  warnOfOtherKeys(deploy, ["mode", "replicas", "resources", "labels", "restart_policy", "placement", ...ofSwarm], problems);
+  refuseOtherKeys(deploy, ["mode", "replicas", "resources", "labels", "restart_policy", "placement", ...ofSwarm], problems);
   const onFailure = field(field(deploy, "update_config"), "failure_action");
   if (
     onFailure &&
@@ -119,9 +90,9 @@ export function scaleOf(service: Node, problems: Problems): Record<string, unkno
     !["x-mesolite", "upgradeStrategy", "deadlineSeconds"].reduce<Node | undefined>(field, service)
   )
     problems.warn(onFailure, "ignored, as in Compose; for an automatic rollback, set x-mesolite.upgradeStrategy.deadlineSeconds");
-  warnOfOtherKeys(resources, ["limits", "reservations"], problems);
-  warnOfOtherKeys(limits, ["cpus", "memory", "pids"], problems);
-  warnOfOtherKeys(reservations, ["cpus", "memory", "devices"], problems);
+  refuseOtherKeys(resources, ["limits", "reservations"], problems);
+  refuseOtherKeys(limits, ["cpus", "memory", "pids"], problems);
+  refuseOtherKeys(reservations, ["cpus", "memory", "devices"], problems);
   const mode = field(deploy, "mode");
   if (mode && !["replicated", "replicated-job", "global"].includes(textOf(mode)))
     throw new InvalidValue(mode, "must be replicated, replicated-job or global");

@@ -1,7 +1,7 @@
 import type { HealthCheck } from "@mesolite/api";
 import { shellWord } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
-import { booleanOf, countOf, field, optionalField, secondsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, countOf, field, optionalField, secondsOf, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
@@ -21,7 +21,7 @@ const databaseClient = /\b(pg_isready|psql|mysql|mariadb|mongo|clickhouse|influx
 export function healthCheckOf(service: Node, appId: string, { cluster, problems }: Project): CommandCheck | false | undefined {
   const check = field(service, "healthcheck");
   if (optionalField(check, "disable", booleanOf)) return false;
-  warnOfOtherKeys(check, ["test", "interval", "timeout", "retries", "start_period", "start_interval", "disable"], problems);
+  refuseOtherKeys(check, ["test", "interval", "timeout", "retries", "start_period", "start_interval", "disable"], problems);
   const image = cluster?.images.get(appId)?.image;
   const inherited = image?.healthCheck;
   const [kind, ...words] = optionalField(check, "test", testOf) ?? inherited?.test ?? [];

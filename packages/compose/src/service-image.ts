@@ -12,7 +12,7 @@ import {
   pairsOf,
   requiredField,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Position } from "./problems.ts";
@@ -92,7 +92,7 @@ const buildKeys =
 
 function buildOf(node: Node, project: Project): ServiceBuild {
   const build = node.kind === "scalar" ? undefined : node;
-  warnOfOtherKeys(build, buildKeys, project.problems);
+  refuseOtherKeys(build, buildKeys, project.problems);
   const text = (key: string): string | undefined => optionalField(build, key, textOf) || undefined;
   const [dockerfile, inline] = [text("dockerfile"), text("dockerfile_inline")];
   if (dockerfile && inline) throw new InvalidValue(node, 'set either "dockerfile" or "dockerfile_inline"');

@@ -1,4 +1,5 @@
 // Every key that a service can have in the Compose specification of December 2026 (Compose 5.8). None may be dropped silently.
+// The keys that select an image (`build`, `platform`, `pull_policy`, `pull_refresh_after`) and those of `env_file` have their own tests.
 import { describe, expect, test } from "vitest";
 import { converted } from "../test/compose.ts";
 
@@ -15,6 +16,10 @@ const applied = `annotations: { a: b }
   cgroup: private
   command: run
   configs: [c]
+  configs[].gid: 1 + source: c
+  configs[].mode: 0400 + source: c
+  configs[].target: /a + source: c
+  configs[].uid: 1 + source: c
   container_name: shop
   cpu_period: 50000 + cpu_quota: 20000
   cpu_quota: 20000
@@ -87,6 +92,15 @@ const applied = `annotations: { a: b }
   pid: host
   pids_limit: 10
   ports: [80:80]
+  ports[].host_ip: 127.0.0.1 + target: 81, published: 7000
+  ports[].mode: host + target: 81, published: 31000
+  ports[].protocol: udp + target: 81
+  ports[].published: 7000 + target: 81
+  post_start[].command: run
+  post_start[].environment: [A=1] + command: run
+  post_start[].privileged: true + command: run
+  post_start[].user: root + command: run
+  post_start[].working_dir: /a + command: run
   pre_start[].command: run
   pre_stop[].command: run
   pre_stop[].environment: [A=1] + command: run
@@ -98,6 +112,10 @@ const applied = `annotations: { a: b }
   runtime: runsc
   scale: 2
   secrets: [s]
+  secrets[].gid: 1 + source: s
+  secrets[].mode: 0400 + source: s
+  secrets[].target: /a + source: s
+  secrets[].uid: 1 + source: s
   security_opt: [no-new-privileges]
   shm_size: 1g
   stdin_open: true
@@ -107,11 +125,14 @@ const applied = `annotations: { a: b }
   sysctls: [net.core.somaxconn=1]
   tmpfs: /run
   tty: true
-  ulimits: { nofile: 10 }
+  ulimits: { nofile: { soft: 1, hard: 2 } }
+  umask: 0
   user: www
   userns_mode: host
   uts: host
   volumes: [v:/a]
+  volumes[].bind: { propagation: rslave } + type: bind, source: /a, target: /a
+  volumes[].bind: { selinux: z } + type: bind, source: /a, target: /a
   volumes[].bind: { create_host_path: false } + type: bind, source: /a, target: /a
   volumes[].read_only: true + type: volume, source: v, target: /a
   volumes[].tmpfs: { mode: 0700 } + type: tmpfs, target: /a
@@ -129,6 +150,8 @@ const refused = `cgroup_parent: a
   deploy.resources.reservations.devices[].options: { a: b } + capabilities: [gpu]
   deploy.resources.reservations.generic_resources: [{ discrete_resource_spec: { kind: a, value: 1 } }]
   external_links: [a]
+  gpus[].driver: amd + count: 1
+  gpus[].options: { a: b } + count: 1
   mac_address: 02:00:00:00:00:01
   models: [a]
   networks.n.driver_opts: { a: b }
@@ -138,12 +161,10 @@ const refused = `cgroup_parent: a
   networks.n.link_local_ips: [169.254.8.8]
   networks.n.mac_address: 02:00:00:00:00:01
   networks.n.use_service_name_alias: false
-  post_start[].command: run
   pre_start[].per_replica: true + command: run
   pre_stop[].privileged: true + command: run
   pre_stop[].user: root + command: run
   provider: { type: a }
-  umask: "0077"
   use_api_socket: true
   volumes[].bind: { recursive: disabled } + type: bind, source: /a, target: /a
   volumes[].image: { subpath: a } + type: volume, source: v, target: /a`;
@@ -232,6 +253,16 @@ test("the capabilities of a GPU select the parts of the driver", () => {
   expect(appOf("gpus: [{ count: 1, capabilities: [video, gpu, nvidia-compute] }]")).toMatchObject({
     gpus: 1,
     env: { NVIDIA_DRIVER_CAPABILITIES: "compute,video" },
+  });
+});
+
+test.each(["077", '"0077"', "0o77", "63"])("umask: %s is 0077", (mask) => {
+  expect(appOf(`umask: ${mask}`)).toMatchObject({ container: { docker: { parameters: [{ key: "umask", value: "0077" }] } } });
+});
+
+test("only a path of the machine gets a private label or propagation", () => {
+  expect(appOf('volumes: ["/a:/a:ro,Z,rslave", "v:/v:Z,rslave", "/b:/b:rprivate"]')?.["container"]).toMatchObject({
+    volumes: [{ bindOptions: ["Z", "rslave"] }, { bindOptions: ["z"] }, expect.not.objectContaining({ bindOptions: [] })],
   });
 });
 

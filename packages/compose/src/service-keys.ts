@@ -5,12 +5,13 @@ import {
   field,
   hostItemsOf,
   itemsOf,
+  modeOf,
   optionalField,
   pairsOf,
   refusalText,
   requiredField,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
@@ -64,6 +65,8 @@ export function microsecondsOf(node: Node): number {
 
 const microseconds: Values = (node) => [String(microsecondsOf(node))];
 
+const umask: Values = (node) => [(modeOf(node) & 0o777).toString(8).padStart(4, "0")];
+
 const namespace: Values = (node, problems) => (namesOtherService(node) ? [] : one(node, problems));
 
 /** The Docker parameter for each key, and the function that returns its values. */
@@ -102,6 +105,7 @@ const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
     sysctls: ["sysctl", pairs],
     tmpfs: ["tmpfs", list],
     ulimits: ["ulimit", ulimits],
+    umask: ["umask", umask],
     user: ["user", one],
     userns_mode: ["userns", one],
     uts: ["uts", one],
@@ -116,7 +120,7 @@ const converted =
   words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
   labels links mem_limit mem_reservation network_mode networks ports privileged profiles platform pull_policy
   pull_refresh_after restart scale secrets
-  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_start pre_stop volumes_from`);
+  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file post_start pre_start pre_stop volumes_from`);
 
 /** The keys that have no effect in `docker compose up --detach` on Linux either. */
 const withoutEffect = words("attach cpu_count cpu_percent credential_spec develop isolation");
@@ -129,9 +133,7 @@ const refused: ReadonlyMap<string, string> = new Map(
     external_links: "share a network with the other project, and use the name of its service",
     mac_address: "the cluster assigns the addresses",
     models: "run the model as a service",
-    post_start: "run these commands in the entrypoint",
     provider: "use an image",
-    umask: "set it in the entrypoint",
     use_api_socket: "mount /var/run/docker.sock",
   }),
 );
@@ -158,7 +160,7 @@ export function parametersOfKeys(service: Node, problems: Problems): Parameter[]
 
 /** The agent stores and rotates the output itself, which replaces the drivers that keep it on the machine. */
 function loggingOf(logging: Node, problems: Problems): Parameter[] {
-  warnOfOtherKeys(logging, ["driver", "options"], problems);
+  refuseOtherKeys(logging, ["driver", "options"], problems);
   const driver = field(logging, "driver");
   if (!driver || ["", "json-file", "local", "none"].includes(textOf(driver))) return [];
   const options = optionalField(logging, "options", (node) =>
@@ -170,7 +172,7 @@ function loggingOf(logging: Node, problems: Problems): Parameter[] {
 const deviceLimits = ["device_read_bps", "device_read_iops", "device_write_bps", "device_write_iops", "weight_device"];
 
 function diskLimitsOf(config: Node, problems: Problems): Parameter[] {
-  warnOfOtherKeys(config, ["weight", ...deviceLimits], problems);
+  refuseOtherKeys(config, ["weight", ...deviceLimits], problems);
   const weight = field(config, "weight");
   const ofDevices = deviceLimits.flatMap((key) =>
     itemsOf(field(config, key)).map((item): Parameter => {

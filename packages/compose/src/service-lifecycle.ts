@@ -14,7 +14,7 @@ import {
   refusalText,
   secondsOf,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
@@ -88,7 +88,7 @@ interface RestartPolicy {
 /** As in Compose, `deploy.restart_policy` takes precedence, and a limit of 0 means no limit. */
 function restartPolicyOf(service: Node, { problems }: Project): RestartPolicy {
   const policy = field(field(service, "deploy"), "restart_policy");
-  warnOfOtherKeys(policy, ["condition", "delay", "max_attempts", "window"], problems);
+  refuseOtherKeys(policy, ["condition", "delay", "max_attempts", "window"], problems);
   const node = policy ? field(policy, "condition") : field(service, "restart");
   const backoffSeconds = optionalField(policy, "delay", secondsOf) || undefined;
   if (!node || textOf(node) === "") return { backoffSeconds };
@@ -143,7 +143,7 @@ function dependenciesOf(service: Node, project: Project, implied: readonly strin
 }
 
 function optionsOf(options: Node | undefined, { problems }: Project): DependencyOptions {
-  warnOfOtherKeys(options, ["condition", "required", "restart"], problems);
+  refuseOtherKeys(options, ["condition", "required", "restart"], problems);
   const node = field(options, "condition");
   const condition = node ? textOf(node) : "service_started";
   if (node && !["service_started", "service_healthy", completed].includes(condition))

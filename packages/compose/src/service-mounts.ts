@@ -5,7 +5,7 @@ import { anonymousName, holderName, keptVolumesOf, residentOverrides, sharedAnon
 import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
 import { LocalPaths, type PathMount } from "./local-paths.ts";
-import { booleanOf, entriesOf, field, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, entriesOf, field, optionalField, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 import { anonymousHandoverOf, type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
@@ -168,7 +168,7 @@ export function serviceMountsOf(
     const declaration = declarationOf(type, source, node, project);
     const existing = externalName(declaration, source);
     const keys = existing === undefined ? ["file", "environment", "content", ...(type === "secrets" ? ["x-mesolite"] : [])] : [];
-    warnOfOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
+    refuseOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
     if (type === "secrets") {
       const file = existing === undefined ? storedFile(declaration, type, source, project) : { name: existing };
       return addFile(target, file, false, secretFileOf(mount, declaration, appId, project));
@@ -243,6 +243,8 @@ export function serviceMountsOf(
 
   for (const mount of [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])]) {
     problems.attempt(() => add(mount));
+    const added = volumes.length > volumeNodes.length ? volumes.at(-1) : undefined;
+    if (added && mount.bindOptions?.length) volumes[volumes.length - 1] = withBindOptions(added, mount);
     while (volumeNodes.length < volumes.length) volumeNodes.push(mount.node);
   }
   if (held) {
@@ -285,6 +287,15 @@ export function serviceMountsOf(
     ],
     configDigest: configs.length === 0 ? undefined : digest.digest("hex").slice(0, 16),
   };
+}
+
+/** Replicas and versions share the cluster's own directories, so these get no private label. Nothing is mounted below them. */
+function withBindOptions(volume: object, { type, bindOptions = [] }: Mount): object {
+  if (type === "bind") return { ...volume, bindOptions };
+  // The engine labels the volumes of its drivers itself.
+  return bindOptions.some((option) => option.toLowerCase() === "z") && !("external" in volume)
+    ? { ...volume, bindOptions: ["z"] }
+    : volume;
 }
 
 /** A cluster that cannot store uploads still gets a small read-only file, as a secret. */
@@ -340,7 +351,7 @@ function storedFile(declaration: Node, type: string, key: string, project: Proje
 
 function isGenerated(declaration: Node, { problems }: Project): boolean {
   const extension = field(declaration, "x-mesolite");
-  warnOfOtherKeys(extension, ["generate"], problems);
+  refuseOtherKeys(extension, ["generate"], problems);
   if (!optionalField(extension, "generate", booleanOf)) return false;
   const source = ["file", "environment", "content"].find((key) => field(declaration, key));
   if (source) throw new InvalidValue(declaration, `has both "${source}" and x-mesolite.generate; remove one of them`);
@@ -378,7 +389,7 @@ function externalVolume(declaration: Node, key: string, { id, problems }: Projec
   const existing = externalName(declaration, key);
   // The name of a Docker volume cannot start with a slash, so such a name refers to a named volume.
   if ((existing === undefined || existing.startsWith("/")) && driver === "local") return undefined;
-  warnOfOtherKeys(declaration, ["driver", "driver_opts", "external", "name", "labels"], problems);
+  refuseOtherKeys(declaration, ["driver", "driver_opts", "external", "name", "labels"], problems);
   const name = existing ?? optionalField(declaration, "name", textOf) ?? `${id.slice(1).replaceAll("/", "_")}_${key}`;
   return { provider: "dvdi", name, options: { "dvdi/driver": driver }, shared: true };
 }

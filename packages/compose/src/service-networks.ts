@@ -11,7 +11,7 @@ import {
   pairsOf,
   refusalText,
   textOf,
-  warnOfOtherKeys,
+  refuseOtherKeys,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
@@ -112,7 +112,7 @@ function namesOf({ name, node }: Service, { name: projectName, problems }: Proje
 function aliasesOf(options: Node, problems: Problems): string[] {
   const addressKeys = ["ipv4_address", "ipv6_address", "link_local_ips", "mac_address"];
   // A container has one interface for all its networks, so their priorities decide nothing.
-  warnOfOtherKeys(options, ["aliases", "priority", "gw_priority", "use_service_name_alias", ...addressKeys], problems);
+  refuseOtherKeys(options, ["aliases", "priority", "gw_priority", "use_service_name_alias", ...addressKeys], problems);
   const ownName = field(options, "use_service_name_alias");
   if (ownName && !booleanOf(ownName))
     problems.error(ownName, refusalText("not supported; the name of a service resolves on all its networks"));

@@ -1,6 +1,6 @@
 /** Converts `deploy.placement`, which names the properties of a machine as Docker Swarm does. */
 import type { AppInput } from "@mesolite/api";
-import { countOf, field, itemsOf, optionalField, refusalText, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { countOf, field, itemsOf, optionalField, refusalText, requiredField, textOf, refuseOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 
@@ -9,7 +9,7 @@ export type Placement = Pick<AppInput, "constraints" | "spread">;
 /** @throws InvalidValue */
 export function placementOf(service: Node, problems: Problems): Placement {
   const placement = field(field(service, "deploy"), "placement");
-  warnOfOtherKeys(placement, ["constraints", "preferences", "max_replicas_per_node"], problems);
+  refuseOtherKeys(placement, ["constraints", "preferences", "max_replicas_per_node"], problems);
   const max = optionalField(placement, "max_replicas_per_node", countOf);
   const constraints = [
     ...itemsOf(field(placement, "constraints")).flatMap((node) => problems.attempt(() => constraintsOf(node)) ?? []),

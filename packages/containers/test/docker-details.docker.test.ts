@@ -62,6 +62,52 @@ async function run(spec: ContainerSpec): Promise<{ exit: Exit; limitation?: Limi
   return { ...exited, stdout: output(spec), stderr: output(spec, "stderr") };
 }
 
+test("umask applies to a command that is still process 1, on every engine", async () => {
+  const parameters = [{ key: "umask", value: "0027" }];
+  expect((await run(world.command("echo $$ $(umask)", {}, { parameters }))).stdout).toBe("1 0027\n");
+  const command = { kind: "image", args: ["sh", "-c", "umask"] } as const;
+  expect((await run(world.command("", { command }, { parameters }))).stdout).toBe("0027\n");
+});
+
+function withAfterStart(...commands: Record<string, unknown>[]): ContainerSpec {
+  const parameters = commands.flatMap(({ user = "", ...command }) => [
+    { key: "exec-user", value: user as string },
+    { key: "after-start", value: JSON.stringify(command) },
+  ]);
+  return world.command("trap 'exit 0' TERM; sleep 60 & wait", {}, { parameters });
+}
+
+test("a launch ends after its commands after the start, and a restarted agent keeps the container", async () => {
+  const spec = withAfterStart(
+    { args: ["sh", "-c", "sleep 0.2; echo $A $PWD"], env: { A: "1" }, workdir: "/bin" },
+    { args: ["sh", "-c", "echo > /made || echo denied"], user: "1234" },
+  );
+  await start(spec);
+  expect(output(spec)).toBe("1 /bin\ndenied\n");
+  await restart();
+  await containerizer.recover([spec]);
+  await containerizer.kill(spec.containerId, "SIGTERM");
+  expect((await exitOf(spec)).exit).toEqual({ kind: "exited", code: 0 });
+  await containerizer.destroy(spec.containerId);
+});
+
+test("a command after the start that fails, or a kill during one, ends the launch", async () => {
+  const failing = withAfterStart({ args: ["sh", "-c", "echo no table; exit 3"] }, { args: ["sh", "-c", "echo next"] });
+  await expect(start(failing)).rejects.toThrow(/command 1 after the start .* exit status 3.*no table/);
+  expect(output(failing)).toBe("no table\n");
+  const slow = withAfterStart({ args: ["sh", "-c", "echo begun; sleep 60"] });
+  const outcome = containerizer.launch(slow, 1);
+  await vi.waitFor(() => expect(output(slow)).toBe("begun\n"), 30_000);
+  await containerizer.kill(slow.containerId, "SIGTERM");
+  expect(await outcome).toMatchObject({ kind: "failed", message: expect.stringContaining("was killed") });
+});
+
+test("a mount gets its SELinux label", async () => {
+  const volumes = [{ hostPath: `${world.directory}/labelled`, containerPath: "/a/", readOnly: true, bindOptions: ["z"] }];
+  const { data } = await start(world.command("exit", { volumes }));
+  expect(new TextDecoder().decode(data)).toContain('/labelled:/a:ro,z"');
+});
+
 test("supports colons in the sandbox path, and host paths that do not exist yet", async () => {
   const base = world.command("echo hello > $MESOS_SANDBOX/made && echo 1 > /new/made && echo 2 > /new:2/made");
   const sandboxDir = `${base.sandboxDir}/ct:1:0:job`;

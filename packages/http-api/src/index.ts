@@ -17,7 +17,14 @@ export * from "./auth/confine-task.ts";
 export * from "./auth/credentials.ts";
 export * from "./auth/decide.ts";
 export * from "./auth/executor-token.ts";
-export { deniedAccess, deniedAccesses, harmlessVolumeOptions, type HostAccess, isLocalFetch } from "./auth/host-access.ts";
+export {
+  bindOptionAccess,
+  deniedAccess,
+  deniedAccesses,
+  harmlessVolumeOptions,
+  type HostAccess,
+  isLocalFetch,
+} from "./auth/host-access.ts";
 export * from "./auth/launch-access.ts";
 export * from "./auth/login-throttle.ts";
 export type { UncheckedToken } from "./auth/json-web-token.ts";

@@ -28,6 +28,7 @@ const image = (parameters: Record<string, string> = {}, volumes: object[] = []) 
   },
 });
 const mount = (hostPath: string) => image({}, [{ containerPath: "/d", hostPath, mode: "RW" }]);
+const bound = (option: string) => image({}, [{ containerPath: "/d", hostPath: "/srv", mode: "RO", bindOptions: [option] }]);
 const container = { name: "a", resources: { cpus: 0.1, mem: 32 }, exec: { command: { shell: "sleep 300" } } };
 const refusal = (text: string) => ({ status: 403, json: { message: expect.stringContaining(text) } });
 
@@ -222,11 +223,31 @@ describe("the user", () => {
     });
   });
 
+  it("passes afterStart and bindOptions to the agent, and the user of a command only while it is allowed", () => {
+    const t = teams(policies({ read_only_host_paths: ["/srv"] }));
+    const lastTask = () => [...t.c.tasks.values()].at(-1)?.info.container;
+    const [user, command] = [
+      { key: "exec-user", value: "root" },
+      { key: "after-start", value: '{"args":["a"]}' },
+    ];
+    t.ann("POST", "/v2/apps", web({ ...bound("rslave"), afterStart: [{ args: ["a"], user: "root" }] }));
+    t.c.advance(20_000);
+    expect(lastTask()).toMatchObject({ volumes: [{ bind_options: ["rslave"] }], docker: { parameters: [user, command, {}] } });
+    t.setAcls(policies({ container_root: false }));
+    t.ann("PATCH", "/v2/apps/eng/web", { instances: 2 });
+    t.c.advance(20_000);
+    expect(lastTask()?.docker?.parameters).toMatchObject([command, {}]);
+  });
+
   it.each<[object, object, string]>([
     [{ user: "root" }, {}, "may not run tasks as this user"],
     [{ ...image({ user: "0" }), networks: [] }, {}, "shares the machine's network"],
     [image({ u: "0" }), { container_root: false }, "mesolite team set eng --container-root"],
     [mount("/a b"), { host_paths: ["/srv"] }, "mesolite team set eng --host-path /srv --host-path '/a b'"],
+    [{ ...image(), afterStart: [{ args: ["a"], user: "nobody" }] }, { container_root: false }, "eng --container-root"],
+    [{ ...image(), afterStart: [{ args: ["a"], privileged: true }] }, {}, "eng --privileged"],
+    [bound("z"), { read_only_host_paths: ["/srv"] }, "eng --host-path /srv"],
+    [bound("rshared"), { host_paths: ["/srv"] }, "eng --privileged"],
     [image({ user: "0", pid: "host" }), {}, "--docker-parameter pid=host"],
   ])("%j is rejected in plain words", (more, policy, text) => {
     expect(teams(policies(policy)).ann("POST", "/v2/apps", web(more))).toMatchObject(refusal(text));

@@ -1,4 +1,5 @@
 import {
+  bindOptions,
   confinedLabel,
   type ContainerSpec,
   containerUserLabel,
@@ -124,7 +125,12 @@ export function containerVolumes(volumes: readonly Volume[], context: VolumeCont
   for (const volume of volumes) {
     const one = containerVolume(volume, context);
     if (!one.ok) return one;
-    result.push(one.value);
+    const { bind_options: options = [], host_path, container_path } = volume;
+    const allowed: readonly string[] = host_path?.startsWith("/") ? bindOptions : ["z"];
+    const other = options.find((option) => !allowed.includes(option));
+    if (other !== undefined)
+      return err(`Volume ${container_path}: the bind option '${other}' is not one of ${allowed.join(", ")}`);
+    result.push(options.length > 0 ? { ...one.value, bindOptions: options } : one.value);
   }
   return ok(result);
 }

@@ -40,7 +40,7 @@ export function uploadedVolumes(
   if (wanted.length === 0) return ok([]);
   const listed = parsed(labels?.labels?.findLast(({ key }) => key === uploadsLabel)?.value);
   const volumes: ContainerVolume[] = [];
-  for (const { container_path, mode } of wanted) {
+  for (const { container_path, mode, bind_options } of wanted) {
     const { uri, earlier, terms, uid, path } = listed.get(container_path) ?? {};
     if (uri === undefined) return err(`Volume ${container_path}: the label ${uploadsLabel} does not name its files`);
     const source = path === undefined ? undefined : ({ type: "SANDBOX_PATH", sandbox_path: { type: "SELF", path } } as const);
@@ -48,7 +48,13 @@ export function uploadedVolumes(
       ? containerVolumes([{ container_path, mode, source }], { persistent, sharedDir: undefined, around: undefined })
       : ok([{ containerPath: container_path, readOnly: mode === "RO" }]);
     if (!mounts.ok) return mounts;
-    volumes.push(...mounts.value.map((mount) => ({ ...mount, files: { uri, earlier, terms, uid, owner } })));
+    volumes.push(
+      ...mounts.value.map((mount) => ({
+        ...mount,
+        ...(bind_options?.includes("z") && { bindOptions: ["z"] }),
+        files: { uri, earlier, terms, uid, owner },
+      })),
+    );
   }
   return ok(volumes);
 }

@@ -321,8 +321,10 @@ function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
 function placesOf(app: App): string {
   const running = runningOf(app);
   if (app.schedule !== undefined) {
-    const cron = [typeof app.schedule === "string" ? app.schedule : app.schedule.cron].flat().join(" and ");
-    if (cron === "") return `${app.id} runs on request, with "mesolite job run ${jobIdOfApp(app.id)}"`;
+    const cron =
+      typeof app.schedule === "string"
+        ? app.schedule
+        : [app.schedule.cron, ...(app.schedule.additionalCrons ?? [])].join(" and ");
     return `${app.id} runs on the schedule ${cron}; see "mesolite job ${jobIdOfApp(app.id)}"`;
   }
   if (running.length === 0 && app.instances === 0)

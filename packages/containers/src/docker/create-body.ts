@@ -110,6 +110,27 @@ function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: 
   else HostConfig.Binds.push([source, target, ...(mode === undefined ? [] : [mode])].join(":"));
 }
 
+/** Call it when `body` has all its mounts. Only `Binds` can set an SELinux label. */
+export function addBindOptions(
+  { HostConfig }: ContainerBody,
+  volumes: readonly ContainerVolume[],
+  mappedSandbox: string,
+): Result<void> {
+  for (const { containerPath, bindOptions } of volumes) {
+    if (!bindOptions) continue;
+    const target = resolve(mappedSandbox, containerPath);
+    const mount = HostConfig.Mounts?.find(({ Type, Target }) => Type === "bind" && resolve(Target) === target);
+    if (mount) {
+      if (`${mount.Source}${target}`.includes(":"))
+        return err(`the mount at ${target} cannot have the options ${bindOptions.join()}, because its path contains a colon`);
+      HostConfig.Mounts = HostConfig.Mounts!.filter((other) => other !== mount);
+      HostConfig.Binds.push(`${mount.Source}:${target}:${mount.ReadOnly ? "ro" : "rw"}`);
+    }
+    HostConfig.Binds = HostConfig.Binds.map((bind) => (bind.split(":")[1] === target ? [bind, ...bindOptions].join() : bind));
+  }
+  return ok(undefined);
+}
+
 /**
  * Resolves the host path of a mount. A persistent volume is mounted into the sandbox only inside the container, not on the host.
  * A path below the volume's mount point is therefore translated to the volume's real directory. Otherwise, data written to that

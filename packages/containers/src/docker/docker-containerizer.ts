@@ -44,6 +44,7 @@ import { OpenSessions } from "../sessions/open-sessions.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import type { Launching } from "../launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
+import { runAfterStart, startCommandsOf } from "./after-start.ts";
 import { updateBody } from "./apply-plan.ts";
 import { type AttachmentOptions, Attachments } from "./cluster-network/attachments.ts";
 import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
@@ -239,8 +240,13 @@ export class DockerContainerizer implements Containerizer {
     if (spec.parent !== undefined && parent?.phase !== "running") return failed("the parent container is not running");
     const container = newDockerContainer(spec, parent);
     this.#containers.set(spec.containerId, container);
-    const start = (): ReturnType<typeof launchDocker> =>
-      launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress);
+    const start = async (): ReturnType<typeof launchDocker> => {
+      const started = await launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress);
+      if (!started.ok) return started;
+      this.#isolation.started(spec, container);
+      const finished = await this.#runAfterStart(spec, container);
+      return finished.ok ? started : finished;
+    };
     const image = spec.docker?.image;
     const launched = await (this.#imageGc && image ? this.#imageGc.protect(parseImageName(image).full, start) : start()).catch(
       (error: Error) => ({
@@ -256,15 +262,24 @@ export class DockerContainerizer implements Containerizer {
       // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so
       // that a hung engine cannot delay the failure report.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
+      const limitation = this.#isolation.exited(spec.containerId);
       await this.#isolation.release(spec.containerId);
       void this.#dependencies.attachments.release(spec.containerId);
       this.#containers.delete(spec.containerId);
       this.#stopIfEmpty(parent);
-      return failed(launched.error);
+      return failed(limitation?.message ?? launched.error);
     }
-    this.#isolation.started(spec, container);
     this.#watch(container);
     return launched.value;
+  }
+
+  async #runAfterStart(spec: ContainerSpec, { containerId, name, cancel }: DockerContainer): Promise<Result<undefined>> {
+    const commands = startCommandsOf(spec);
+    if (commands.length === 0) return ok(undefined);
+    const keep = ({ stream, bytes }: SessionOutput): Promise<void> => this.#logs.append(containerId, stream, bytes);
+    const result = await runAfterStart(this.#engine, name, commands, cancel.signal, keep);
+    if (result.ok) this.#files.setUnfinished(containerId, false);
+    return result;
   }
 
   async kill(containerId: string, signal: ContainerSignal): Promise<void> {

@@ -63,6 +63,17 @@ export class DockerFiles {
     return existsSync(`${this.#root}/${containerId}/starting`);
   }
 
+  /** Records whether the container still needs its commands after the start. */
+  setUnfinished(containerId: string, isUnfinished: boolean): void {
+    const file = `${this.#root}/${containerId}/unfinished`;
+    if (isUnfinished) writeFileSync(file, "");
+    else rmSync(file);
+  }
+
+  isUnfinished(containerId: string): boolean {
+    return existsSync(`${this.#root}/${containerId}/unfinished`);
+  }
+
   remove(containerId: string): void {
     rmSync(`${this.#root}/${containerId}`, { recursive: true, force: true });
   }

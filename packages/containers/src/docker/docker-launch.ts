@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
-import { type ContainerSpec, err, ok, oneLine, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, ok, oneLine, type Result, volumesOf } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import { type Isolator, planLaunch } from "../isolators/isolator.ts";
 import type { LaunchOutcome, LaunchProgress } from "../containerizer.ts";
@@ -15,10 +15,11 @@ import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
 import { closeVolumes } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes } from "../sandbox/shared-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
+import { startCommandsOf } from "./after-start.ts";
 import { applyPlan } from "./apply-plan.ts";
 import type { Attachments } from "./cluster-network/attachments.ts";
 import { chownForContainer, shareWithContainer } from "./container-access.ts";
-import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
+import { addBindOptions, createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
 import { type DockerContainer, generatedHostNameIn, reportedNetwork, updateFromInspect } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
@@ -30,6 +31,7 @@ import { adaptToPodman } from "./podman.ts";
 import { type ContainerBody, needsContainerMacAddress } from "./run-options.ts";
 import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 import { mountSubPaths, ownSubPaths } from "./sub-path-mounts.ts";
+import { adaptUmask, needsShellText } from "./umask.ts";
 import type { VolumeSeeder } from "./volume-seeder.ts";
 import { withImageVolumes } from "./with-image-volumes.ts";
 
@@ -137,6 +139,10 @@ export async function launchDocker(
     dependencies.settings.sandboxDirectory,
   );
   if (subPaths.length > 0) (body.value.HostConfig.Mounts ??= []).push(...subPaths);
+  const bound = addBindOptions(body.value, volumesOf(mounted), dependencies.settings.sandboxDirectory);
+  if (!bound.ok) return bound;
+  const needsShell = await adaptUmask(body.value, dependencies.engine);
+  if (!needsShell.ok) return needsShell;
   limitEngineLog(body.value, await dependencies.defaultLogDriver());
   await adaptToPodman(body.value, dependencies.engine);
   if ("MacAddress" in body.value && !needsContainerMacAddress(await dependencies.engine.ping())) delete body.value["MacAddress"];
@@ -168,8 +174,11 @@ export async function launchDocker(
   if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
   const connected = await attachments.connect(Id, reserved.value);
   if (!connected.ok) return connected;
+  if (startCommandsOf(spec).length > 0) dependencies.files.setUnfinished(spec.containerId, true);
   dependencies.files.markStarting(spec.containerId); // From this point, a restarted agent must assume that the container may have run.
-  await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
+  await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` }).catch((cause: Error) => {
+    throw needsShell.value ? new Error(`${cause.message} (${needsShellText})`, { cause }) : cause;
+  });
   attachments.started(spec.containerId);
   const started = await describeStarted(container, dependencies.engine, spec.secretVariables, reserved.value?.lease.macAddress);
   await dependencies.layers.track(spec, container.pid, container.imageId);

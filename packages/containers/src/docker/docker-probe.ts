@@ -31,23 +31,40 @@ export async function probeByExec(
   if (!isRunnable(command)) return { kind: "failed", message: "a command check must specify a command" };
   const Cmd = command.kind === "shell" ? ["/bin/sh", "-c", command.value] : [command.file, ...command.argv.slice(1)];
   const Env = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  return within(timeoutMs, async (signal) => {
-    const created = await engine.call<{ Id: string }>({
-      method: "POST",
-      path: `/containers/${container}/exec`,
-      body: { Cmd, Env, AttachStdout: true, AttachStderr: true },
-      signal,
-    });
-    const ended = new AbortController();
-    try {
-      return await unlessAborted(runExec(engine, created.Id, ended.signal, keep), signal);
-    } finally {
-      if (signal.aborted) await within(killTimeoutMs, (timeout) => killExec(engine, created.Id, timeout)).catch(() => undefined);
-      ended.abort();
-    }
-  }).catch((error: Error) =>
-    error.name === "TimeoutError" ? commandTimedOut(timeoutMs) : { kind: "failed", message: oneLine(error.message) },
+  return within(timeoutMs, (signal) => execToEnd(engine, container, { Cmd, Env }, signal, keep)).then(
+    ({ exitCode, output }) => commandResult(exitCode, output),
+    (error: Error) =>
+      error.name === "TimeoutError" ? commandTimedOut(timeoutMs) : { kind: "failed", message: oneLine(error.message) },
   );
+}
+
+interface ExecEnd {
+  readonly exitCode: number;
+  /** The last lines. */
+  readonly output: string;
+}
+
+/** Runs a command, and kills it if `signal` aborts. @param settings fields of the engine's exec request */
+export async function execToEnd(
+  engine: Engine,
+  container: string,
+  settings: object,
+  signal: AbortSignal,
+  keep?: (output: SessionOutput) => Promise<void>,
+): Promise<ExecEnd> {
+  const created = await engine.call<{ Id: string }>({
+    method: "POST",
+    path: `/containers/${container}/exec`,
+    body: { ...settings, AttachStdout: true, AttachStderr: true },
+    signal,
+  });
+  const ended = new AbortController();
+  try {
+    return await unlessAborted(runExec(engine, created.Id, ended.signal, keep), signal);
+  } finally {
+    if (signal.aborted) await within(killTimeoutMs, (timeout) => killExec(engine, created.Id, timeout)).catch(() => undefined);
+    ended.abort();
+  }
 }
 
 /**
@@ -77,7 +94,7 @@ async function runExec(
   id: string,
   signal: AbortSignal,
   keep?: (output: SessionOutput) => Promise<void>,
-): Promise<CheckResult> {
+): Promise<ExecEnd> {
   const output = await engine.stream({
     method: "POST",
     path: `/exec/${id}/start`,
@@ -97,7 +114,6 @@ async function runExec(
     method: "GET",
     path: `/exec/${id}/json`,
   });
-  return ExitCode === null || Running
-    ? { kind: "failed", message: "the check command closed its output but is still running" }
-    : commandResult(ExitCode, last.toString("utf8"));
+  if (ExitCode === null || Running) throw new Error("the command closed its output but is still running");
+  return { exitCode: ExitCode, output: last.toString("utf8") };
 }

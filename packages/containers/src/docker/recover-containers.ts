@@ -1,6 +1,7 @@
 /** After an agent restart, matches the containers that the agent has checkpointed with those of the Docker Engine. */
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
+import { addLine } from "../sandbox/add-line.ts";
 import { sandboxUser } from "../sandbox/system-user.ts";
 import { type DockerContainer, generatedHostNameIn, newDockerContainer, updateFromInspect } from "./docker-container.ts";
 import { memoryLimitationOf, signalContainer, exitOf } from "./docker-exit.ts";
@@ -67,6 +68,14 @@ async function recoverOne(
     await parts.layers.track(spec, container.pid, container.imageId);
     await parts.adopt(spec, container);
     parts.attachments.started(spec.containerId);
+    if (files.isUnfinished(spec.containerId)) {
+      addLine(
+        spec.sandboxDir,
+        "The container is killed, because a restart of the agent interrupted its commands after the start",
+      );
+      // The container may have exited since.
+      await signalContainer(engine, container.engineId, "SIGKILL").catch(() => undefined);
+    }
     const network = parts.attachments.networkOf(spec.containerId);
     return {
       kind: "running",

@@ -3,6 +3,7 @@
  * If an option is not supported here, the launch fails with an error that names the option.
  */
 import { err, ok, type Result } from "@mesolite/base";
+import { parseStartCommand } from "./after-start.ts";
 import type { EngineIdentity } from "./engine.ts";
 import { type Mount, parseGpus, parseMount } from "./mount-option.ts";
 import { fieldsOf } from "./option-fields.ts";
@@ -283,6 +284,7 @@ const addLabelsOfFile: Setter = (body, value) => {
 
 const setters: Readonly<Record<string, Setter>> = {
   "add-host": addHost,
+  "after-start": (_body, value) => (parseStartCommand(value) ? undefined : "expected JSON with a list in args"), // See `runAfterStart`.
   annotation: setPair("Annotations"),
   "blkio-weight": setNumber("BlkioWeight"),
   "blkio-weight-device": addRate("BlkioWeightDevice", countOf, "Weight"),
@@ -312,6 +314,7 @@ const setters: Readonly<Record<string, Setter>> = {
   entrypoint: (body, value) => void (body.Entrypoint = [value]),
   env: addVariable,
   "env-file": addVariablesOfFile,
+  "exec-user": () => undefined, // See `startCommandsOf`.
   expose: exposePorts,
   gpus: addGpus,
   "group-add": append("GroupAdd"),
@@ -370,6 +373,10 @@ const setters: Readonly<Record<string, Setter>> = {
   tmpfs: addTmpfs,
   tty: setFlag((body, value) => void (body["Tty"] = value)),
   ulimit: addUlimit,
+  umask: (body, value) =>
+    /^0?[0-7]{1,3}$/.test(value)
+      ? void (body.HostConfig["Umask"] = Number.parseInt(value, 8))
+      : 'expected an octal mask such as "0077"',
   user: setConfig("User"),
   userns: setHost("UsernsMode"),
   uts: setHost("UTSMode"),

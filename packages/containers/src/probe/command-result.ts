@@ -6,12 +6,16 @@ import { checkOutputPrefix, type CheckResult, oneLine } from "@mesolite/base";
  */
 export function commandResult(exitCode: number, output: string): CheckResult {
   if (exitCode === 0) return { kind: "command", exitCode };
+  return { kind: "command", exitCode, message: `the check command ${exitText(exitCode, output)}` };
+}
+
+export function exitText(exitCode: number, output: string): string {
   const last = output
     .split(/[\r\n]/)
     .map((line) => oneLine(line, 300))
     .findLast((line) => line !== "");
   const detail = last === undefined ? ", without output" : checkOutputPrefix + last;
-  return { kind: "command", exitCode, message: `the check command failed with exit status ${exitCode}${detail}` };
+  return `failed with exit status ${exitCode}${detail}`;
 }
 
 export function commandTimedOut(timeoutMs: number): CheckResult {

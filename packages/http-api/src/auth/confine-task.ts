@@ -25,10 +25,9 @@ export function confineTask<T extends Launch>(
   const hasImage = container?.type === "DOCKER" || container?.mesos?.image !== undefined;
   const mayBeRoot = hasImage && allowsContainerRoot(policy, accesses);
   const parameter = docker?.parameters?.findLast(({ key }) => isUserParameter(key));
-  const keepsParameter =
-    !parameter ||
-    policy.users?.includes("%") === true ||
-    isListed(policy, { rule: "docker_parameters", value: `${parameter.key}=${parameter.value}` });
+  const isGranted = (key: string, value: string): boolean =>
+    policy.users?.includes("%") === true || isListed(policy, { rule: "docker_parameters", value: `${key}=${value}` });
+  const keepsParameter = !parameter || isGranted(parameter.key, parameter.value);
   // The parameter becomes the task's user, because the image could map an allowed name to any ID.
   const wanted = (keepsParameter ? command?.user : parameter.value) ?? "";
   const isHostUser = (value = ""): boolean => value !== "" && isListed(policy, { rule: "users", value });
@@ -40,11 +39,13 @@ export function confineTask<T extends Launch>(
     ...securityLabels(acls, policy),
     ...(mayBeRoot && !isHostUser(wanted) ? [{ key: containerUserLabel, value: parameter?.value ?? wanted }] : []),
   ];
-  const parameters = docker?.parameters?.filter(({ key }) => !isUserParameter(key));
+  const parameters = docker?.parameters?.filter(({ key, value }) =>
+    key === "exec-user" ? mayBeRoot || isGranted(key, value) : keepsParameter || !isUserParameter(key),
+  );
   return {
     ...task,
     ...(command && { command: { ...command, user } }),
-    ...(!keepsParameter && { container: { ...container, docker: { ...docker, parameters } } }),
+    ...(parameters?.length !== docker?.parameters?.length && { container: { ...container, docker: { ...docker, parameters } } }),
     ...(task.limits && { limits: cappedLimits(policy, task) }),
     labels: labels.length > 0 ? { labels } : undefined,
   };

@@ -3,7 +3,7 @@
 const withAnyValue: ReadonlySet<string> = new Set(
   `add-host cap-drop cpuset-cpus cpuset-mems dns dns-opt dns-option dns-search domainname entrypoint expose h health-cmd
   health-interval health-retries health-start-interval health-start-period health-timeout hostname i init interactive
-  no-healthcheck read-only restart rm shm-size stop-signal stop-timeout t tty w workdir`.split(/\s+/),
+  memory-swappiness no-healthcheck read-only restart rm shm-size stop-signal stop-timeout t tty umask w workdir`.split(/\s+/),
 );
 
 /** Without a value, a variable is copied from the agent. The NVIDIA runtime hands out the devices that its variables name. */

@@ -45,6 +45,8 @@ export function deniedAccesses(policy: AppPolicy, accesses: readonly HostAccess[
     if (mayBeRoot && choosesContainerUser(access)) return false;
     if (access.rule !== "docker_parameters") return true;
     const [key, value] = splitParameter(access.value);
+    // The image could map an allowed name to any ID, and a command cannot take the user of its task instead.
+    if (key === "exec-user") return !policy.users?.includes("%");
     return isUserParameter(key) ? !isListed(policy, { rule: "users", value }) : !isHarmlessParameter(key, value);
   });
 }
@@ -70,7 +72,7 @@ function exposesHostToRoot(policy: AppPolicy, { rule, value }: HostAccess): bool
 
 /** Whether an access selects a user or a group inside a container. */
 export function choosesContainerUser({ rule, value, hasImage = false }: HostAccess): boolean {
-  return rule === "users" ? hasImage : rule === "docker_parameters" && /^(u|user|group-add)=/.test(value);
+  return rule === "users" ? hasImage : rule === "docker_parameters" && /^(u|user|exec-user|group-add)=/.test(value);
 }
 
 export function isUserParameter(key: string): boolean {
@@ -87,6 +89,16 @@ function splitParameter(parameter: string): readonly [key: string, value: string
  * dangerous: for example, the `device` option of Docker's local driver can mount any path on the agent.
  */
 export const harmlessVolumeOptions: ReadonlySet<string> = new Set(["size", "volumetype", "iops", "newfstype", "overwritefs"]);
+
+/** A label changes the files of a host path, even a read-only one. With shared propagation, a container mounts on the machine. */
+export function bindOptionAccess(options: readonly string[] = [], hostPath: string | undefined, field: string): HostAccess[] {
+  return options.flatMap((option): HostAccess | [] => {
+    if (!hostPath?.startsWith("/") || option.endsWith("slave")) return [];
+    return option.endsWith("shared")
+      ? { rule: "privileged", field, value: option }
+      : { rule: "host_paths", field, value: hostPath };
+  });
+}
 
 /** Follows the agent's logic: after whitespace is trimmed, a URI is a local file if its scheme is `file` or it has no scheme. */
 export function isLocalFetch(uri: string): boolean {

@@ -1,7 +1,7 @@
 /** Lists the access that a task, an executor or a nested container needs on an agent beyond its own sandbox. */
 import type { ContainerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import type { AppPolicy } from "./decide.ts";
-import { harmlessVolumeOptions, type HostAccess, isListed, isLocalFetch } from "./host-access.ts";
+import { bindOptionAccess, harmlessVolumeOptions, type HostAccess, isListed, isLocalFetch } from "./host-access.ts";
 
 type Launch = Pick<TaskInfo, "command" | "container" | "resources">;
 
@@ -47,7 +47,10 @@ function networksOf(container: ContainerInfo | undefined): readonly string[] {
 }
 
 /** A volume can name several sources. All are listed, whichever the agent prefers. */
-function volumeAccess({ host_path, mode, source = {} }: Volume, { container, resources = [] }: Launch): readonly HostAccess[] {
+function volumeAccess(
+  { host_path, mode, bind_options, source = {} }: Volume,
+  { container, resources = [] }: Launch,
+): readonly HostAccess[] {
   const field = "container.volumes";
   const persistent = resources.flatMap(({ disk }) => (disk?.persistence ? (disk.volume?.container_path ?? "") : []));
   const ofPath = (path: string | undefined): readonly HostAccess[] => {
@@ -63,6 +66,7 @@ function volumeAccess({ host_path, mode, source = {} }: Volume, { container, res
   const isSharedRoot = shared === undefined || /^(?!(\.\.?|containers|tasks)$)[^/]+$/.test(shared.path);
   return [
     ...ofPath(host_path),
+    ...bindOptionAccess(bind_options, host_path, `${field}.bind_options`),
     ...ofPath(source.host_path?.path),
     ...when(!isSharedRoot && hasImage({ container }), "host_paths", field, shared?.path ?? ""),
     ...when(external !== undefined, "external_volumes", field, external?.name ?? ""),

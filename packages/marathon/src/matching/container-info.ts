@@ -26,7 +26,9 @@ export function containerInfo(app: App, place: TaskPlacement, config: MarathonCo
   if (!container) return undefined;
   const tty_info = app.tty ? {} : undefined;
   // Persistent volumes are passed in the task's resources instead.
-  const volumes = container.volumes.filter((volume) => !isLocalVolume(volume)).map((volume) => wireVolume(volume, app));
+  const volumes = container.volumes
+    .filter((volume) => !isLocalVolume(volume))
+    .map((volume) => ({ ...wireVolume(volume, app), ...(volume.bindOptions && { bind_options: volume.bindOptions }) }));
   const linux_info = container.linuxInfo && wireLinuxInfo(container.linuxInfo);
   const ports = (network?: string): readonly BoundPort[] => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
@@ -71,6 +73,11 @@ function dockerInfo(
       ...searchDomain(app),
       ...directPorts(app, place, config),
       ...(docker?.parameters ?? []),
+      // An agent that cannot run them rejects the parameter, whereas it would skip an unknown field.
+      ...(app.afterStart ?? []).flatMap(({ user, ...command }) => [
+        ...(user === undefined ? [] : [{ key: "exec-user", value: user }]),
+        { key: "after-start", value: JSON.stringify(command) },
+      ]),
       { key: "label", value: `MESOS_TASK_ID=${place.taskId}` },
     ],
     force_pull_image: docker?.forcePullImage ?? false,

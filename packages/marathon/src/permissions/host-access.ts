@@ -1,6 +1,6 @@
 /** Lists the access that a definition needs on an agent beyond its own sandbox. Policies are checked against this list. */
 import type { LinuxInfo } from "@mesolite/api";
-import { harmlessVolumeOptions, type HostAccess, isLocalFetch } from "@mesolite/http-api";
+import { bindOptionAccess, harmlessVolumeOptions, type HostAccess, isLocalFetch } from "@mesolite/http-api";
 import type { App, Network, Volume } from "../runspec/app/app.ts";
 import { externalOptionsOf } from "../runspec/app/external-volumes.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
@@ -9,7 +9,15 @@ export function hostAccessOf(app: App): readonly HostAccess[] {
   return app.pod ? accessOfPod(app.pod) : accessOfApp(app);
 }
 
-function accessOfApp({ user = "", executor, fetch, networks, hasProjectNetworks, container }: App): HostAccess[] {
+function accessOfApp({
+  user = "",
+  executor,
+  fetch,
+  networks,
+  hasProjectNetworks,
+  container,
+  afterStart = [],
+}: App): HostAccess[] {
   const { volumes = [], docker, linuxInfo } = container ?? {};
   const persistent = new Set(volumes.flatMap((volume) => (volume.persistent ? volume.containerPath : [])));
   return [
@@ -25,6 +33,10 @@ function accessOfApp({ user = "", executor, fetch, networks, hasProjectNetworks,
       field: `/container/docker/parameters(${i})`,
       value: `${key}=${value}`,
     })),
+    ...afterStart.flatMap((command, i) => [
+      ...when(command.user !== undefined, "docker_parameters", `/afterStart(${i})/user`, `exec-user=${command.user}`),
+      ...when(command.privileged === true, "privileged", `/afterStart(${i})/privileged`, "true"),
+    ]),
     ...accessOfLinuxInfo(linuxInfo, "/container/linuxInfo"),
   ];
 }
@@ -54,7 +66,7 @@ export function accessOfPod({ user, containers, volumes, networks, linuxInfo }: 
 
 /** @param persistent the paths of the app's persistent volumes; a relative host path may refer to one of them */
 function accessOfVolume(
-  { hostPath, mode, external, backup }: Volume,
+  { hostPath, mode, external, backup, bindOptions }: Volume,
   field: string,
   persistent: ReadonlySet<string>,
 ): HostAccess[] {
@@ -64,6 +76,7 @@ function accessOfVolume(
     ...(isOwn ? [] : accessOfHostPath(hostPath, mode === "RO", `${field}/hostPath`)).map((one) =>
       backup ? { ...one, isSaved: true } : one,
     ),
+    ...bindOptionAccess(bindOptions, hostPath, `${field}/bindOptions`),
     ...when(external !== undefined, "external_volumes", `${field}/external/name`, external?.name ?? ""),
     ...options.flatMap(({ key }) => when(!harmlessVolumeOptions.has(key), "privileged", `${field}/external/options`, key)),
   ];

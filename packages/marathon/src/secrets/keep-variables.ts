@@ -41,7 +41,7 @@ export function currentHistoryOf({ secrets, earlierValues, releases }: MarathonS
 }
 
 /** The other fields describe the code, its size, routes and data, which a rollback exists to return to. */
-const settings = /^\/(env\/|labels\/|files\/|args$|healthChecks$|beforeKill$|container\/docker\/parameters$)/;
+const settings = /^\/(env\/|labels\/|files\/|args$|healthChecks$|afterStart$|beforeKill$|container\/docker\/parameters$)/;
 
 /** Keeps a project's record below about 300 KB. The fields that were dropped first are forgotten first. */
 const maxFilledFields = 2_000;

@@ -221,9 +221,14 @@ export interface Volume {
   readonly source?: Volume_Source | undefined;
   readonly secret_file?: Volume_SecretFile | undefined;
   readonly must_exist?: boolean | undefined;
+  readonly bind_options?: readonly string[] | undefined;
 }
 
 export function writeVolume(w: Writer, m: Volume): void {
+  if (m.bind_options !== undefined) {
+    const list = m.bind_options;
+    for (let i = list.length - 1; i >= 0; i--) w.string(8018, list[i]!);
+  }
   if (m.must_exist !== undefined) w.bool(8008, m.must_exist);
   if (m.secret_file !== undefined) { const at = w.open(); writeVolume_SecretFile(w, m.secret_file); w.close(8002, at); }
   if (m.source !== undefined) { const at = w.open(); writeVolume_Source(w, m.source); w.close(42, at); }
@@ -273,6 +278,10 @@ export function readVolume(r: Reader, into?: Volume): Volume {
       case 8008:
         m.must_exist = r.bool();
         break;
+      case 8018: {
+        m.bind_options = append(m.bind_options, r.string());
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -300,6 +309,9 @@ export function textVolume(m: Volume): string {
   if (m.must_exist !== undefined) {
     text += ',"must_exist":' + jsonPlain(m.must_exist);
   }
+  if (m.bind_options !== undefined && m.bind_options.length > 0) {
+    text += ',"bind_options":' + jsonArray(m.bind_options, jsonString);
+  }
   return `${text}}`;
 }
 
@@ -311,6 +323,7 @@ export const Volume: MessageCodec<Volume> = /* @__PURE__ */ messageCodec<Volume>
   ["source", 5, "optional", "message", () => Volume_Source],
   ["secret_file", 1000, "optional", "message", () => Volume_SecretFile],
   ["must_exist", 1001, "optional", "bool"],
+  ["bind_options", 1002, "repeated", "string"],
 ]);
 
 /** mesos.v1.Volume.SecretFile */

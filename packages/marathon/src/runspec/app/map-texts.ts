@@ -23,6 +23,7 @@ const texts: Places = {
   env: { "*": true },
   labels: { "*": true },
   fetch: { "*": { uri: true } },
+  afterStart: { "*": { args: { "*": true }, env: { "*": true } } },
   beforeKill: { cmd: true },
   healthChecks: { "*": { command: { value: true }, path: true } },
   readinessChecks: { "*": { path: true } },

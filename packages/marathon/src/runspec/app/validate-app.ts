@@ -32,6 +32,7 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
   return [
     ...validateIds(app),
     ...validateCommand(app),
+    ...(app.afterStart?.length && app.container?.type !== "DOCKER" ? [violation("/afterStart", "needs a DOCKER container")] : []),
     ...validateBeforeKill(app),
     ...validateContainer(app, rules.enableFeatures),
     ...validatePorts(app, rules.hasClusterNetwork),

@@ -68,6 +68,11 @@ function validateVolume(
     return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
   if (volume.createHostPath !== undefined && !volume.hostPath?.startsWith("/"))
     return [violation(`${path}/createHostPath`, "needs an absolute hostPath")];
+  const { bindOptions = [] } = volume;
+  if (bindOptions.length > 0 && (type !== "DOCKER" || volume.persistent || volume.external))
+    return [violation(`${path}/bindOptions`, "needs a DOCKER container, and hostPath, named, files or secret")];
+  if (bindOptions.some((option) => option !== "z") && !volume.hostPath?.startsWith("/"))
+    return [violation(`${path}/bindOptions`, "can only be z without an absolute hostPath")];
   if (volume.backup) {
     const { hostPath = "", mode, backup } = volume;
     return hostPath.startsWith("/") && mode !== "RO" && hostDataOf(app).includes(normalisePath(hostPath)) && !app.onEveryAgent
