@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { programWith } from "../commands.ts";
-import { checkedInfo } from "./version-check.ts";
+import { checkedInfo, checkedInfoForProjects } from "./version-check.ts";
 
 const refusal = `This cluster is older than Mesolite 0.5.0, which this CLI needs. Nothing was changed.
 Upgrade the cluster to 0.5.0 with the CLI of 0.5.0 first.`;
@@ -19,6 +19,15 @@ test.each([
     response.end(JSON.stringify(info));
   });
   expect([await checkedInfo(marathon), requests]).toEqual([info, ["/v2/info?embed=hasObjections"]]);
+});
+
+test("a project needs a Marathon that merges its services", async () => {
+  const check = async (more: object) => {
+    const info = { buildref: "mesolite", hasObjections: true, ...more };
+    return checkedInfoForProjects(await serve((_request, response) => void response.end(JSON.stringify(info))));
+  };
+  await expect(check({})).rejects.toThrow('Run "mesolite cluster upgrade" first');
+  await expect(check({ storesProjects: true })).resolves.toMatchObject({ buildref: "mesolite" });
 });
 
 test.each([
