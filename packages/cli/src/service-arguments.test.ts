@@ -39,7 +39,7 @@ test.each<[string, object, string]>([
   ["db", memberOf("/a", "/b"), expect.stringContaining("Specify /a/shop/db or /b/shop/db")],
   [
     "db",
-    { [whoami]: { role: "viewer" }, "/v2/apps": { apps: [{ id: "/a/shop/db" }] } },
+    { [whoami]: { role: "viewer" }, "/v2/projects": { projects: [{ id: "/a/shop", services: ["/a/shop/db"] }] } },
     expect.stringContaining("Specify /a/shop/db"),
   ],
   ["db", { [whoami]: 502 }, expect.stringContaining("returned 502")],

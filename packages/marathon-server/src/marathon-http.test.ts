@@ -7,6 +7,7 @@ import { marathonHttp, type MarathonHttpParts } from "./marathon-http.ts";
 
 const open = new HttpAuthenticator(undefined, silentLog);
 const usual = { allowOrigins: [], gzip: false, log: silentLog, core: {}, pagesDir: "/none" };
+const core = { state: () => ({ config: {} }), nowMs: () => 0 };
 let server: Server | undefined;
 afterEach(async () => {
   if (server) await new Promise((resolve) => server?.close(resolve));
@@ -47,9 +48,8 @@ test("* allows every origin, and an unlisted origin is not allowed", async () =>
 test("agent file requests under /ui/ are not served as web UI files", async () => {
   const page = () => ({ status: 200 });
   const agentAddress = () => Promise.resolve(undefined);
-  const state = () => ({ config: {} });
   server = createServer(
-    marathonHttp({ options: usual, page, agentAddress, state, authenticator: open } as unknown as MarathonHttpParts),
+    marathonHttp({ options: usual, page, agentAddress, ...core, authenticator: open } as unknown as MarathonHttpParts),
   );
   await new Promise<void>((resolve) => server?.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
@@ -62,6 +62,7 @@ test("HEAD / also redirects to the web UI", async () => {
   server = createServer(
     marathonHttp({
       options: usual,
+      ...core,
       authenticator: open,
     } as unknown as MarathonHttpParts),
   );

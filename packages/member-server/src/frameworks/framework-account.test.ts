@@ -8,7 +8,6 @@ import { issueFrameworkCertificate } from "./framework-certificate.ts";
 import { frameworkSecret, newPassword } from "./framework-secret.ts";
 
 const user = (name: string, role: string, ...groups: string[]): object => ({ name, role, groups, runAs: ["nobody"] });
-/** As an earlier release stored it, without teams and salts. */
 const state = {
   users: [
     user("admin", "admin"),
@@ -17,6 +16,7 @@ const state = {
     user("both", "deployer", "/data", "/web"),
     user("part", "deployer", "/data/part"),
   ],
+  teams: [{ name: "data" }, { name: "web" }],
 } as unknown as ClusterState;
 const teamOf = (principal: string, request = {}): string | undefined =>
   frameworkAccount(state, { principal, role: principal === "admin" ? "admin" : "deployer" }, request).team;
