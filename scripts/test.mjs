@@ -23,12 +23,14 @@ const suites = {
   sim: ["sim"],
   system: ["system*"],
   acceptance: ["acceptance*"],
-  // The parts of .ci/run.
-  "unit-long": ["unit-long"],
-  "system-shared": ["system"],
-  "system-alone": ["system-alone"],
-  "acceptance-large": ["acceptance"],
-  "acceptance-small": ["acceptance-small"],
+};
+/** The single projects that .ci/run selects in place of a suite. */
+const parts = {
+  "unit-long": "unit-long",
+  "system-shared": "system",
+  "system-alone": "system-alone",
+  "acceptance-large": "acceptance",
+  "acceptance-small": "acceptance-small",
 };
 const levels = {
   fast: ["unit", "smoke"],
@@ -67,6 +69,7 @@ report();
 function selectProjects() {
   if (level === "examples") return levels.examples;
   if (Object.hasOwn(suites, wanted[0])) return suites[wanted.shift()];
+  if (Object.hasOwn(parts, wanted[0])) return [parts[wanted.shift()]];
   const namesFiles = wanted.length > 0 && !wanted[0].startsWith("-");
   return namesFiles ? Object.values(suites).flat() : levels[level];
 }
