@@ -1,4 +1,4 @@
-/** `mesolite project` against Marathon's core. */
+/** `mesolite project` and the removal of a project, against Marathon's core. */
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sleepApp } from "../../marathon/test/fake-cluster.ts";
@@ -34,11 +34,13 @@ async function setUp() {
     vi.spyOn(stream, "write").mockImplementation((chunk) => printed.push(String(chunk)) > 0);
   vi.spyOn(process, "exit").mockImplementation(() => undefined as never);
   onTestFinished(() => void vi.restoreAllMocks());
-  async function run(...words: string[]): Promise<string> {
-    await (await programWith("project")).parseAsync(["project", ...words, "--marathon", marathon], { from: "user" });
+  async function mesolite(command: string, ...words: string[]): Promise<string> {
+    await (await programWith(command)).parseAsync([command, ...words, "--marathon", marathon], { from: "user" });
     return printed.splice(0).join("").replaceAll(/ +/g, " ");
   }
-  return { olga, deploy, run };
+  const run = (...words: string[]): Promise<string> => mesolite("project", ...words);
+  const remove = (...words: string[]): Promise<string> => mesolite("remove", ...words, "--no-wait");
+  return { c, olga, deploy, run, remove, apps: () => [...c.marathon.state.root.apps.keys()].sort() };
 }
 
 test("shows a project by its name, with only its own hosts, data and values", async () => {
@@ -75,4 +77,52 @@ test("does not guess between the projects of two teams", async () => {
   deploy("/ops/shop");
   expect(await run("protect", "shop", "--branch", "main")).toContain("Specify /eng/shop or /ops/shop");
   expect(await run("/eng/none")).toContain("/eng/none is not a deployed Compose project");
+});
+
+test("lists a protected project also after its removal", async () => {
+  const { run, remove } = await setUp();
+  await run("protect", "shop", "--branch", "main");
+  await remove("-r", "/eng/shop");
+  expect(await run("list")).toContain("/eng/shop 0 - 01234567 main yes -");
+  expect(await run("unprotect", "shop")).toBe(
+    "/eng/shop is no longer protected\nTo protect it again: mesolite project protect /eng/shop --branch main\n",
+  );
+});
+
+test.each([
+  ["/eng/shop is protected", "PUT", "/v2/projects/eng/shop/protection", { releasers: ["ci"] }],
+  ["another deployment is changing", "PUT", "/v2/apps/eng/shop/web", { cpus: 1000 }],
+])("a refused removal does not say that it deletes a volume: %s", async (reason, method, path, body) => {
+  const { olga, remove, apps } = await setUp();
+  expect(olga(method, path, body).status).toBe(200);
+  const output = await remove("-r", "/eng/shop", "--volumes", "--yes");
+  expect(output).toContain(reason);
+  expect(output).not.toContain("deleting");
+  expect(apps()).toHaveLength(2);
+});
+
+test("the removal of an app with its volumes needs no --force during its deployment", async () => {
+  const { olga, remove, apps } = await setUp();
+  expect(olga("PUT", "/v2/apps/eng/shop/db", { cmd: "other" }).status).toBe(200);
+  expect(await remove("/eng/shop/db", "--volumes")).toContain("deleting volume");
+  expect(apps()).toEqual(["/eng/shop/web"]);
+});
+
+test("remove -p removes the project, or one service of it", async () => {
+  const { deploy, remove, apps } = await setUp();
+  deploy("/eng/shop-staging");
+  await remove("web", "-p", "/eng/shop");
+  expect(await remove("-p", "/eng/shop-staging", "--volumes")).toContain("/eng/shop-staging/db: deleting volume");
+  expect(apps()).toEqual(["/eng/shop/db"]);
+});
+
+test.each([
+  [[], "missing required argument 'name'"],
+  [["-r"], "missing required argument 'name'"],
+  [["-p", "/eng"], "/eng is not a Compose project"],
+  [["-p", "/eng/shop/web"], "/eng/shop/web is not a Compose project"],
+])("remove %j removes nothing", async (words, reason) => {
+  const { remove, apps } = await setUp();
+  expect(await remove(...words)).toContain(reason);
+  expect(apps()).toHaveLength(2);
 });

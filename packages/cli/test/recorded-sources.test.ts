@@ -146,6 +146,41 @@ describe("the files of a project", () => {
     expect(record()).toMatchObject({ sources, revision });
   });
 
+  test("outlive the services while the project has data, and an older commit can create it again", async () => {
+    const { c, sh, run, env } = await setUp();
+    const data = "volumes: [data:/data] } }\nvolumes: { data: {} }";
+    for (const clone of ["ann", "bob"])
+      sh(clone, `echo 'services: { web: { environment: { STAGE: production }, ${data}' > compose.production.yaml`);
+    sh("ann", "save code.env CODE=1");
+    expect(await run("ann", production)).toBe("applied");
+    expect(c.http("DELETE", "/v2/groups/shop?force=true").status).toBe(200);
+    c.restart();
+    expect(await run("bob", ["compose.yaml"])).toContain("is released with other files");
+    expect(await run("bob")).toBe("applied");
+    expect(env()).toMatchObject({ STAGE: "production" });
+  });
+
+  test("are those of the source of its data or images, for a new project that names none", async () => {
+    const { c, sh, run, printed } = await setUp();
+    const sourcesOf = (name: string) => c.http("GET", `/v2/projects/${name}`).json.sources;
+    const copy = (projectName: string, files: string[] = []) => run("bob", files, { projectName, imagesFrom: "shop" });
+    await run("ann", production, { envFile: ["live.env"], profile: ["tools"] });
+    expect(await run("bob", [], { projectName: "new", dataFrom: "shop" })).toMatch(
+      /^compose.yaml \+ compose.production.yaml: \/shop has no backup/,
+    );
+    expect(await copy("new")).toBe("applied");
+    expect(sourcesOf("new")).toEqual({ directory: "", files: production, profiles: ["tools"], envFiles: [] });
+    expect(printed.join("")).toContain("/new is new, so it gets the files of /shop: compose.yaml, compose.production.yaml");
+
+    await copy("named", ["compose.yaml"]);
+    expect(await copy("named")).toBe("applied");
+    expect(sourcesOf("named")).toMatchObject({ files: ["compose.yaml"], profiles: [] });
+
+    sh("bob", "rm compose.production.yaml");
+    expect(await copy("incomplete")).toContain("/shop is released with compose.production.yaml, which is missing");
+    expect(sourcesOf("incomplete")).toBeUndefined();
+  });
+
   test("are needed", async () => {
     const { run } = await setUp();
     await run("ann");

@@ -49,8 +49,56 @@ it("the record of a project follows its services on every route, and survives a 
   expect(read().json).toMatchObject({ id: "/shop", services: ["/shop/cache", "/shop/db"], release: { number: 1 } });
   c.http("DELETE", "/v2/groups/shop?force=true");
   c.restart();
-  expect(read().status).toBe(404);
+  expect(read().json.services).toEqual([]);
   expect(get(c, "projects")).toEqual([]);
+});
+
+describe("the record of a removed project", () => {
+  const sources = { directory: "", files: ["compose.yaml", "live.yaml"], profiles: [], envFiles: [] };
+  const recorded = (c: FakeCluster) => (c.restart(), c.http("GET", "/v2/projects/shop").json.sources);
+  const remove = (c: FakeCluster, path: string) => expect(c.http("DELETE", `/v2/${path}`).status).toBeLessThan(300);
+
+  it("lasts until its last volume is deleted", () => {
+    const c = applied("shop", { sources });
+    remove(c, "groups/shop");
+    c.advance(60_000);
+    remove(c, "secrets/shop/key");
+    expect([recorded(c), get(c, "projects")]).toEqual([sources, []]);
+    remove(c, `volumes/${get(c, "volumes")[0].id}`);
+    expect(recorded(c)).toBeUndefined();
+  });
+
+  it("ends with a removal that leaves nothing", () => {
+    const definitions = [{ id: "/shop", apps: [{ ...resident("/shop/db"), labels }] }];
+    const c = post(cluster(3), "releases", { ...releaseOf("shop", { sources }), definitions, secrets: {} });
+    remove(c, "groups/shop?deleteVolumes=true");
+    expect(recorded(c)).toBeUndefined();
+  });
+
+  it("lasts until its last secret is deleted, and knows who has supplied that", () => {
+    const c = cluster(3);
+    const from = (checkout: string, value: string) => ({
+      ...releaseOf("shop", { sources, checkout: [checkout] }),
+      secrets: { "shop/key": { value } },
+    });
+    const change = (checkout: string) => c.http("POST", "/v2/releases?dryRun=true", from(checkout, "new")).json.secrets[0].change;
+    post(c, "releases", from("ann", "live"));
+    const before = [change("ann"), change("bob")];
+    remove(c, "groups/shop?deleteVolumes=true");
+    c.advance(60_000);
+    expect(recorded(c)).toEqual(sources);
+    expect([change("ann"), change("bob")]).toEqual(before);
+    expect(before.map((one) => one === "keep")).toEqual([false, true]);
+    remove(c, "secrets/shop/key");
+    expect(recorded(c)).toBeUndefined();
+  });
+
+  it("ends when the project expires", () => {
+    const c = applied("shop", { sources, expiresInSeconds: 600 });
+    remove(c, "groups/shop");
+    c.advance(700_000);
+    expect(recorded(c)).toBeUndefined();
+  });
 });
 
 it("a release records its commit, from which a project of release 0.5.0 gets its own", () => {

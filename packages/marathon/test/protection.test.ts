@@ -340,7 +340,8 @@ describe("the protection", () => {
     expect(as("olga", "DELETE", "/v2/groups/eng?deleteVolumes=true")).toMatchObject(refusal("protected"));
     expect(done("bob", "GET", "/v2/projects/eng/shop")).toMatchObject({ services: [], protection: { branch: "main" } });
     done("ann", "DELETE", path);
-    expect(c.marathon.state.projects.all()).toEqual([]);
+    expect(done("bob", "GET", "/v2/projects").projects.map(({ id }: { id: string }) => id)).not.toContain("/eng/shop");
+    expect(as("bob", "POST", "/v2/releases", release("shop", "a")).status).toBe(200);
   });
 
   it("survives the restore of an older backup", () => {
