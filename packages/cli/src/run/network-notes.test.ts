@@ -3,7 +3,10 @@ import { serve } from "../../test/serve.ts";
 import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
 import { type JobOptions, oneOffJob } from "./one-off-job.ts";
 
-const projects = [{ id: "/shop/store" }, { id: "/shop2/blog" }];
+const projects = [
+  { id: "/shop/removed", services: [] },
+  ...["/shop/store", "/shop2/blog"].map((id) => ({ id, services: [`${id}/web`] })),
+];
 const networks = [
   { id: "/shop/back", members: [{ kind: "job", addresses: [] }] },
   { id: "/shop/store/back", members: [{ kind: "app", addresses: [] }] },

@@ -19,7 +19,9 @@ export async function emptyNetworkNotes(job: JobInput, marathon: string): Promis
 export async function projectHint(job: JobInput, marathon: string): Promise<string | undefined> {
   if (!job.run.docker || job.run.networks || job.gang) return undefined;
   const projects = (await bestEffort(marathonAt(marathon).projects.list())) ?? [];
-  const options = projects.filter(({ id }) => isBelow(id, groupOf(job))).map(({ id }) => `--group ${id}`);
+  const options = projects.flatMap(({ id, services }) =>
+    services.length > 0 && isBelow(id, groupOf(job)) ? `--group ${id}` : [],
+  );
   if (options.length === 0) return undefined;
   return `if the command needs a service of a Compose project, run it in that project's group, as with ${options.slice(0, maxProjects).join(" or ")}`;
 }

@@ -8,7 +8,7 @@ import { absoluteId } from "../runspec/path-id.ts";
 import { ownAppsOf, putApp, putScaled, type RootDraft } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { isActive, type StoredProject } from "../state/project-state.ts";
+import { isActive, isRemoved, type StoredProject } from "../state/project-state.ts";
 import type { Turn } from "../turn.ts";
 import { releasesOf } from "../versions/release-history.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
@@ -19,7 +19,7 @@ import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 
 export const listProjects: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
-  const visible = state.projects.all().filter(({ services }) => services.some(canView));
+  const visible = state.projects.all().filter((project) => !isRemoved(project) && isVisible(project, canView));
   const projects = visible.toSorted((a, b) => (`${a.id}/` < `${b.id}/` ? -1 : 1));
   const write = (project: StoredProject): string => JSON.stringify(projectJson(state, project, canView));
   return { status: 200, body: objectPieces<ProjectList>("projects", arrayPieces(projects, write)) };
@@ -28,10 +28,14 @@ export const listProjects: Read = (state, _params, request) => {
 export const getProject: Read = (state, [path = ""], request) => {
   const [id, canView] = [absoluteId(path), viewOf(state, request)];
   const project = state.projects.get(id);
-  // A protected project has a record also without services.
+  // The record outlives the services.
   if (project && [id, ...project.services].some(canView)) return json<Project>(projectJson(state, project, canView));
   return refusalResponse(forbidden(state, request, "view_apps", id) ?? { kind: "groupNotFound", id });
 };
+
+function isVisible({ id, services }: StoredProject, canView: CanView): boolean {
+  return services.length > 0 ? services.some(canView) : canView(id);
+}
 
 function projectJson(state: MarathonState, project: StoredProject, canView: CanView): Project {
   const services = project.services.filter(canView);

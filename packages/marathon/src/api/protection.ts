@@ -4,6 +4,7 @@ import { err, ok, type Result, tokenPrincipalPrefix } from "@mesolite/base";
 import type { ApiRequestEvent } from "../messages.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import { invalid, type Refusal } from "../refusal.ts";
+import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
 import { violation } from "../runspec/failure.ts";
 import { absoluteId, segmentsOf } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
@@ -72,5 +73,6 @@ export const unprotectProject: Write = (turn, [path = ""], request) => {
   const project = ownedProject(turn.state, absoluteId(path), request);
   if (!project.ok) return refusalResponse(project.error);
   turn.state.projects.update(turn, project.value.id, { protection: undefined });
+  forgetRemovedProjects(turn, [project.value.id]);
   return { status: 204 };
 };

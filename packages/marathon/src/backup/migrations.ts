@@ -126,7 +126,8 @@ function recordProjects(store: Contents): readonly Put[] {
   const revisions = new Map(releases.map(({ groupId, revision }) => [groupId, revision]));
   return [...new Set([...servicesById.keys(), ...recorded.keys()])].flatMap((id) => {
     const [key, project, services] = [storeKeys.project(id), recorded.get(id), servicesById.get(id) ?? []];
-    if (services.length === 0 && !project?.protection) return { key, value: undefined };
+    // The record of a project that was already removed stays for its data.
+    if (services.length === 0 && project?.services.length && !project.protection) return { key, value: undefined };
     return isSameJson(services, project?.services)
       ? []
       : putOf(key, { ...(project ?? { revision: revisions.get(id) }), id, services });

@@ -2,6 +2,7 @@
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { type PendingValue, remembered, type StoredSecret } from "../model/stored-secret.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
+import { forgetRemovedProjects, groupOfSecret } from "../releases/forget-removed-projects.ts";
 import { namedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
 import { keepEarlierValues } from "../secrets/keep-earlier-values.ts";
 import { getsPending, type PendingSecret, pendingSecrets } from "../secrets/pending-secrets.ts";
@@ -103,4 +104,5 @@ export function forgetSecret(turn: Turn, name: string): void {
   state.reencryptions.delete(name);
   state.certificates.revision++;
   turn.persist(storeKeys.secret(name), undefined);
+  forgetRemovedProjects(turn, [groupOfSecret(name)]);
 }

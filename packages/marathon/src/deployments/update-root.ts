@@ -16,6 +16,7 @@ import { forbiddenChange } from "../permissions/forbidden-change.ts";
 import { forbiddenNames } from "../permissions/forbidden-names.ts";
 import { restoreHiddenValues } from "../permissions/hidden-values.ts";
 import { accessOf } from "../permissions/permissions.ts";
+import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { withAutoscaledCount } from "../runspec/app/autoscale-settings.ts";
@@ -23,6 +24,7 @@ import { inCurrentFormat } from "../runspec/app/read-app.ts";
 import { hasSameLiveSettings, isSameConfig } from "../runspec/app/same-config.ts";
 import { assignServicePorts, type PortsInUse } from "../runspec/app/service-ports.ts";
 import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
+import { parentId } from "../runspec/path-id.ts";
 import { tallyAfter } from "../runspec/root-tally.ts";
 import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
 import { claimsOf, listenerKey } from "../runspec/service/claims.ts";
@@ -305,6 +307,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   for (const id of turn.state.dueMigrations) turn.touchedApps.add(id); // The change may start a stopped dependency.
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
   if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed, removal !== undefined);
+  forgetRemovedProjects(turn, Object.keys(plan.change.apps).map(parentId));
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   if (options.secondStepOf) removeDeployment(turn, options.secondStepOf);
   for (const other of conflicting)

@@ -1,6 +1,7 @@
 /** Compares the files and the commit of a release with those that its project records. */
 import type { Objection, ProjectSources } from "@mesolite/api";
 import { composeFileSpellings, oneLine } from "@mesolite/base";
+import { isRemoved } from "../state/project-state.ts";
 import type { Rule } from "./reviewed-change.ts";
 
 export const otherSources: Rule = function* ({ state, projects, canView }) {
@@ -35,8 +36,11 @@ function difference(subject: string, before: readonly string[], after: readonly 
 export const outdatedCheckouts: Rule = function* ({ state, projects, canView }) {
   const found: Objection[] = [];
   for (const [id, { revision: own, history = [] }] of projects) {
-    const { revision, services = [] } = state.projects.get(id) ?? {};
+    const project = state.projects.get(id);
     yield 1;
+    // A removed project has no release to undo.
+    if (!project || isRemoved(project)) continue;
+    const { revision, services } = project;
     if (!revision || ![id, ...services].some(canView) || (own && [own.commit, ...history].includes(revision.commit))) continue;
     const { commit, branch, repository } = revision;
     const place = `${branch ? ` of ${branch}` : ""}${repository && repository !== own?.repository ? ` in ${repository}` : ""}`;

@@ -10,6 +10,7 @@ import { claimsOf } from "../runspec/service/claims.ts";
 import { fetchedArtifactsOf, storedImagesOf } from "../runspec/stored-images.ts";
 import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isRemoved } from "../state/project-state.ts";
 import { type Caller, secretPath, viewOf } from "./permissions.ts";
 
 /** The names of each kind that a definition depends on. They belong to its project as much as those in the project's group. */
@@ -95,7 +96,9 @@ function belongsTo(state: MarathonState, id: string): (target: Target) => boolea
 
 /** Returns the innermost project that contains an app. The group of a project may be that of a whole team, with other projects in it. */
 export function projectOf({ projects }: MarathonState, appId: string): string | undefined {
-  return ancestorsOf(appId).findLast((id) => projects.get(id));
+  return ancestorsOf(appId)
+    .flatMap((id) => projects.get(id) ?? [])
+    .findLast((project) => !isRemoved(project))?.id;
 }
 
 /** The services that a release in progress replaces count too, because a rollback returns to them. */

@@ -64,7 +64,12 @@ class Records<One extends { readonly id: string }> {
   }
 }
 
-/** The Compose projects. Each has a record for as long as its group has services, or is protected. */
+/** Whether a project has neither services nor a protection, so that only its remaining data needs the record. */
+export function isRemoved({ services, protection }: StoredProject): boolean {
+  return services.length === 0 && !protection;
+}
+
+/** The Compose projects. A record outlives the services, until `forgetRemovedProjects` deletes it. */
 export class ProjectState {
   readonly #records: Records<StoredProject>;
   readonly stopped: Records<StoppedApp>;
@@ -94,13 +99,11 @@ export class ProjectState {
   /** Does nothing if there is no such project. A field that is present but undefined is removed. */
   update(store: Store, id: string, settings: ProjectSettings): void {
     const project = this.get(id);
-    if (project && !isSameJson(project, { ...project, ...settings })) this.#put(store, { ...project, ...settings });
+    if (project && !isSameJson(project, { ...project, ...settings })) this.#records.put(store, { ...project, ...settings });
   }
 
-  /** A protection outlives the services, so that it covers their retained data, and no definition can lift it. */
-  #put(store: Store, project: StoredProject): void {
-    if (project.services.length > 0 || project.protection) this.#records.put(store, project);
-    else this.#records.delete(store, project.id);
+  delete(store: Store, id: string): void {
+    this.#records.delete(store, id);
   }
 
   /** An app that anything has started is no longer stopped, and a new group does not inherit the expiry of an old one. */
@@ -109,7 +112,7 @@ export class ProjectState {
     for (const [id, appIds] of byParent(moved, String)) {
       const project = this.get(id);
       const services = [...new Set(project?.services).symmetricDifference(new Set(appIds))].sort();
-      this.#put(store, { ...project, id, services });
+      this.#records.put(store, { ...project, id, services });
     }
     for (const { id } of this.stopped.all()) {
       const after = apps[id]?.after;

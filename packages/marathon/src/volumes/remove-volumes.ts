@@ -8,6 +8,7 @@ import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import { type Caller, forbidden } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
+import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { isWithin, parentId } from "../runspec/path-id.ts";
@@ -103,6 +104,8 @@ export function destroyVolumes(turn: Turn, volumes: readonly Volume[]): void {
     if (instance?.reservation?.volumes.some(isChosen))
       wipeInstance(turn, instance, instance.reservation.volumes.filter(isChosen));
   }
+  const groupIds = volumes.map(({ name, appId }) => parentId(name ?? appId));
+  forgetRemovedProjects(turn, groupIds);
 }
 
 /** Destroys a named volume at a client's request. The next launch that mounts it creates an empty one. */

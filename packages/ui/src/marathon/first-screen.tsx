@@ -34,7 +34,8 @@ export type FirstResponses = readonly [
 
 export function firstMarkup([{ apps }, { queue }, pods, listed]: FirstResponses, heightPx: number, scheme: Scheme): string {
   const all = [...apps, ...pods.map((pod) => podAsApp(pod, []))];
-  return markup(<FirstScreen apps={all} queue={queue} projects={listed?.projects ?? []} heightPx={heightPx} scheme={scheme} />);
+  const projects = listed?.projects.filter(({ services }) => services.length > 0) ?? [];
+  return markup(<FirstScreen apps={all} queue={queue} projects={projects} heightPx={heightPx} scheme={scheme} />);
 }
 
 /** The app list in its initial state, before any user interaction. */

@@ -53,7 +53,7 @@ export function ProjectPage(): ReactNode {
         </h1>
         {project && <ProjectState project={project} rows={rows} />}
         {project?.protection && <span className="muted">{texts.protected}</span>}
-        {project && (
+        {project && project.services.length > 0 && (
           <div className="buttons">
             {project.stopped.length > 0 && <StopButton id={id} action="start" />}
             {(project.stopped.length === 0 || rows.some(({ running }) => running > 0)) && <StopButton id={id} action="stop" />}
