@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { CommandError, report } from "../report.ts";
-import { remove, restart, scale, stopOrStart } from "./change.ts";
+import { remove, removeProject, restart, scale, stopOrStart } from "./change.ts";
 import { kill, type KillOptions } from "./kill.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 
@@ -26,10 +26,17 @@ export function addChangeCommands(program: Command): void {
     .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")
     .option("-y, --yes", "delete the volumes without asking for confirmation")
     .action((task: string, options: KillOptions) => report(() => kill(task, options)));
-  addYesOption(add(program, "remove <name>", "Delete an app, a pod or a job. Its volumes are retained"))
+  addYesOption(add(program, "remove [name]", "Delete an app, a pod, a job, or with -p a project. Its volumes are retained"))
     .option("-r, --recursive", "delete a group with its apps and pods; its jobs stay")
     .option("--volumes", "also delete its volumes, and the named volumes that nothing else uses")
-    .action((name: string, options: Parameters<typeof remove>[1]) => report(() => remove(name, options)));
+    .action((id: string, options: Parameters<typeof remove>[1] & { readonly projectName?: string }, { args }: Command) =>
+      report(async () => {
+        if (args.length > 0) return remove(id, options);
+        // The directory alone never selects a project to remove.
+        if (!options.projectName) throw new CommandError("error: missing required argument 'name'. For a project, use -p NAME");
+        return removeProject(id, options);
+      }),
+    );
 }
 
 function add(program: Command, usage: string, description: string): Command {

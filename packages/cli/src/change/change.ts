@@ -2,7 +2,7 @@
 import type { Group, Plan, Volume } from "@mesolite/api";
 import type { ProjectAction } from "@mesolite/client";
 import { problemText } from "../cluster/error-text.ts";
-import { attempt, bestEffort, change, ifAvailable, marathonAt, optional, required } from "../cluster/request.ts";
+import { attempt, bestEffort, change, ifAvailable, lockedText, marathonAt, optional, required } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
 import { supportsDryRuns } from "../plan/dry-run.ts";
@@ -107,6 +107,17 @@ export async function remove(name: string, options: RemoveOptions): Promise<void
   await print(`Removed ${id}\n`);
 }
 
+/** Removes the project that `-p` names. Any other group, such as that of a team, needs `--recursive` and its ID. */
+export async function removeProject(id: string, options: RemoveOptions): Promise<void> {
+  const [found, project] = await Promise.all([
+    find(id, options.marathon),
+    ifAvailable(marathonAt(options.marathon).projects.get(id)),
+  ]);
+  if (!project?.services.length && found && (found.kind !== "groups" || sizeOf(found.definition) > 0))
+    throw new CommandError(`${id} is not a Compose project. To remove it anyway, run "mesolite remove -r ${id}"`);
+  await remove(id, { ...options, recursive: true });
+}
+
 async function noteRemainingVariables(id: string, { marathon }: Options): Promise<void> {
   const { variables = [] } = (await bestEffort(marathonAt(marathon).projects.variables(id))) ?? {};
   const names = variables.flatMap(({ name, owner }) => (owner === id ? name : []));
@@ -170,7 +181,12 @@ async function noteKeptVolumes({ kind, id }: Found, volumes: readonly Volume[]):
 async function confirmDataLoss({ kind, id }: Found, options: RemoveOptions): Promise<readonly string[]> {
   const client = marathonAt(options.marathon);
   const dryRun = client.write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true, deleteVolumes: options.volumes } });
-  const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
+  const { apps, deployments, objections = [] } = (await change(id, dryRun)).body;
+  // A dry run succeeds also if Marathon would refuse the removal.
+  requireConsent({ objections: objections.filter(({ code }) => code === "projectProtected") }, options);
+  // The removal of an app always replaces the deployment in progress.
+  if (kind !== "apps" && deployments.length > 0 && !options.force) throw new CommandError(lockedText(id));
+  const volumes = apps.flatMap((app) => app.volumes ?? []);
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   if (volumes.length > 0) await confirmDeletion(options);
   return volumes.map((volume) => volume.id);
