@@ -37,6 +37,7 @@ export async function readCompose(
   options: ProjectOptions,
   target: NetworkTarget,
 ): Promise<readonly NamedProject[]> {
+  const { marathon } = options;
   const projects: NamedProject[] = [];
   for (const found of all) {
     const local = inputOf(found, options, target);
@@ -47,9 +48,11 @@ export async function readCompose(
       );
     };
     const input =
-      options.marathon === undefined
+      marathon === undefined
         ? local
-        : await (await import("./with-stored.ts")).withStored(local, found.defaultFiles, options.marathon, () => read(local));
+        : await (
+            await import("./with-stored.ts")
+          ).withStored(local, found.defaultFiles, { ...options, marathon }, () => read(local));
     const [file, project] = [input.files.map((one) => one.file).join(" + "), read(input)];
     const other = projects.find((one) => one.project.group.id === project.group.id);
     if (other)

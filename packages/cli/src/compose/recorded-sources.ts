@@ -5,6 +5,7 @@ import type { ProjectSources } from "@mesolite/api";
 import { composeFileSpellings } from "@mesolite/base";
 import type { ComposeInput } from "@mesolite/compose";
 import { textOf } from "../apply/definition-files.ts";
+import { CommandError } from "../report.ts";
 import { cleanText, writeErr } from "../terminal/print.ts";
 import { gitIn } from "./git.ts";
 
@@ -40,6 +41,40 @@ export function withRecordedSources(
   id: string,
   recorded: ProjectSources,
 ): ComposeInput {
+  const { result, used } = located(input, defaultFiles, id, recorded, (problem) => writeErr(`${problem}\n`));
+  if (used.length > 0) writeErr(`Using the recorded files of ${id}: ${cleanText(used.join(", "))}\n`);
+  return result;
+}
+
+/**
+ * Gives a new project the Compose files and profiles of the project whose data or images it gets. The env files hold the values of
+ * that project, so they are not used.
+ * @throws CommandError if a file is missing, because Marathon has no record of the new project to object with
+ */
+export function withSourcesOfOther(
+  input: ComposeInput,
+  defaultFiles: "found" | "none" | undefined,
+  id: string,
+  otherId: string,
+  recorded: ProjectSources,
+): ComposeInput {
+  const { result } = located(input, defaultFiles, otherId, { ...recorded, envFiles: [] }, (problem) => {
+    throw new CommandError(`${problem}. Name the files of ${id} with -f`);
+  });
+  const files = result.files.map(({ file }) => file).join(", ");
+  const profiles = recorded.profiles.length > 0 && !input.profiles ? `. Default profiles: ${recorded.profiles.join(", ")}` : "";
+  writeErr(`${id} is new, so it gets the files of ${otherId}: ${cleanText(files + profiles)}\n`);
+  return result;
+}
+
+/** @returns the input with the recorded files, and those of them that the command would not have used by itself */
+function located(
+  input: ComposeInput,
+  defaultFiles: "found" | "none" | undefined,
+  id: string,
+  recorded: ProjectSources,
+  reportMissing: (problem: string) => void,
+): { readonly result: ComposeInput; readonly used: readonly string[] } {
   const start = input.projectDirectory ?? dirname(input.files[0].file);
   const directory = defaultFiles && input.projectDirectory === undefined ? directoryOf(recorded, start, defaultFiles) : start;
   const find = (names: readonly string[]): string[] =>
@@ -47,7 +82,7 @@ export function withRecordedSources(
       const path = locate(directory, name);
       if (path !== undefined) return path;
       const which = name === "-" ? "a file from outside the checkout, which the command must name" : `${name}, which is missing`;
-      writeErr(`${id} is released with ${cleanText(which)}\n`);
+      reportMissing(`${id} is released with ${cleanText(which)}`);
       return [];
     });
   const [first, ...rest] = find(defaultFiles ? recorded.files : []).map((file) => ({ file, text: textOf(file) }));
@@ -55,14 +90,14 @@ export function withRecordedSources(
   const files = first ? ([first, ...rest] as const) : input.files;
   const isSame = files.length === input.files.length && files.every(({ file }, i) => !relative(file, input.files[i]!.file));
   const used = [...(isSame ? [] : files.map(({ file }) => file)), ...envFiles];
-  if (used.length > 0) writeErr(`Using the recorded files of ${id}: ${cleanText(used.join(", "))}\n`);
-  return {
+  const result = {
     ...input,
     files,
     ...(first && { projectDirectory: directory, searchDirectory: directory === start ? input.searchDirectory : undefined }),
     ...(envFiles.length > 0 && { envFiles }),
     defaultProfiles: recorded.profiles,
   };
+  return { result, used };
 }
 
 /** A directory with Compose files of its own stands only for itself and the directories below it. */

@@ -6,9 +6,10 @@ import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError, inPlainWords } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { teamGroupOf } from "./in-team-group.ts";
+import { otherProjectId, type ProjectOptions } from "./project-options.ts";
 import { readBeforeGroupIsKnown, readGroup } from "./project-reads.ts";
 import type { ProjectFiles } from "./read-compose.ts";
-import { withRecordedSources } from "./recorded-sources.ts";
+import { withRecordedSources, withSourcesOfOther } from "./recorded-sources.ts";
 
 /**
  * Adds what the cluster knows before a project can be converted: its team's group, its recorded files, and its variables.
@@ -18,17 +19,24 @@ import { withRecordedSources } from "./recorded-sources.ts";
 export async function withStored(
   input: ComposeInput,
   defaultFiles: ProjectFiles["defaultFiles"],
-  marathon: string,
+  { marathon, dataFrom, imagesFrom }: ProjectOptions & { readonly marathon: string },
   checkFiles: () => void,
 ): Promise<ComposeInput> {
   const outline = outlineProject(input);
   if (!outline.ok) return input;
   try {
     const file = input.files.map((one) => one.file).join(" + ");
-    const { id, sources, ...known } = await lookUp(file, outline.value, input.parentGroup, marathon);
+    const { id, record, ...known } = await lookUp(file, outline.value, input.parentGroup, marathon);
     const completed = withoutIgnoredFile({ ...input, ...known });
-    if (!sources) return completed;
-    const recorded = withRecordedSources(completed, defaultFiles, id, sources);
+    const from = dataFrom ?? imagesFrom;
+    const source =
+      !record && defaultFiles && from !== undefined
+        ? await ifAvailable(marathonAt(marathon).projects.get(otherProjectId(from, id)))
+        : undefined;
+    const recorded = source?.sources
+      ? withSourcesOfOther(completed, defaultFiles, id, source.id, source.sources)
+      : record?.sources && withRecordedSources(completed, defaultFiles, id, record.sources);
+    if (!recorded) return completed;
     // The recorded files can have another name for the project than the one that has selected it.
     const again = outlineProject(recorded);
     return again.ok && again.value.id !== id ? { ...recorded, projectName: id, parentGroup: undefined } : recorded;
@@ -53,7 +61,7 @@ async function lookUp(
   outline: ProjectOutline,
   chosen: string | undefined,
   marathon: string,
-): Promise<Pick<ComposeInput, "parentGroup" | "stored"> & Pick<Project, "id" | "sources">> {
+): Promise<Pick<ComposeInput, "parentGroup" | "stored"> & { readonly id: string; readonly record: Project | undefined }> {
   readBeforeGroupIsKnown(marathon);
   const team = outline.hasExplicitId || chosen !== undefined ? undefined : await teamGroupOf(file, outline, marathon);
   const id = posix.join(team ?? "/", outline.id);
@@ -73,7 +81,7 @@ async function lookUp(
   if (variables.length > 0 && !mayChange) writeErr(`${file}: only a deployer of the project can read its stored variables\n`);
   return {
     id,
-    sources: record?.sources,
+    record,
     parentGroup: team ?? chosen,
     stored: new Map(variables.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]]))),
   };
