@@ -77,7 +77,7 @@ async function setUp() {
   }
   const goBack = (flags = {}) => outcomeOf(rollBack("/shop", { ...options, ...flags }));
   const deployed = (service = "web") => c.marathon.state.root.apps.get(`/shop/${service}`)?.env;
-  const key = () => decodeUtf8(decrypt(c.marathon.state.secrets.get("shop/key")!.sealed, "shop/key"));
+  const key = (name = "shop/key") => decodeUtf8(decrypt(c.marathon.state.secrets.get(name)!.sealed, name));
   /** Release 0.5.0 recorded the checkouts of a project, but no suppliers. */
   function forgetSuppliers() {
     const record = JSON.parse(decodeUtf8(c.store.get("projects/shop")!));
@@ -154,6 +154,45 @@ describe("stored variables", () => {
     expect([await release("ann"), deployed()]).toEqual(["done", { KEY: "live", URL: "live@db", A: "live@db live" }]);
   });
 
+  test.each<[object, object]>([
+    [{ environment: ["PAY_URL"] }, { PAY_URL: "live" }],
+    [{ environment: { A: "$HOOK" } }, { A: "live/hook" }],
+    [{ env_file: ".env" }, { HOST: "localhost", PAY_URL: "live", HOOK: "live/hook" }],
+  ])("override an untracked .env in %j, and say so once", async (keys, expected) => {
+    const { env, checkOut, release, deployed, printed } = await setUp();
+    checkOut("ann", web(keys));
+    await env("set", "PAY_URL=live");
+    for (const person of ["ann", "ann", "bob"]) {
+      const files = { ...web(keys), ".env": "HOST=localhost\nPAY_URL=$HOST\nHOOK=$PAY_URL/hook" };
+      expect([await release(person, files), deployed()]).toEqual(["done", expected]);
+      expect(printed.filter((line) => line.includes(".env"))).toEqual(["/shop has stored values that override .env: PAY_URL\n"]);
+    }
+  });
+
+  test("override a development .env in a project that was released without one", async () => {
+    const { env, checkOut, release, deployed } = await setUp();
+    const files = web({ environment: ["PAY_URL"] });
+    checkOut("ci", files);
+    await env("set", "PAY_URL=live");
+    await release("ci");
+    const result = await release("ann", { ...files, ".env": "HOST=localhost\nPAY_URL=$HOST" });
+    expect([result, deployed()]).toEqual(["done", { PAY_URL: "live" }]);
+  });
+
+  test("do not override a file that the command names", async () => {
+    const { env, checkOut, release } = await setUp();
+    checkOut("ann", { ...web({ environment: ["PAY_URL"] }), "live.env": "PAY_URL=new" });
+    await env("set", "PAY_URL=live");
+    expect(await release("ann", {}, { envFile: ["live.env"] })).toContain("another stored value for PAY_URL than");
+  });
+
+  test("do not change the project that .env has selected", async () => {
+    const { c, env, checkOut, release, deployed } = await setUp();
+    checkOut("ann", { ...web({}, { name: "$STAGE" }), ".env": "STAGE=shop" });
+    await env("set", "STAGE=other");
+    expect([await release("ann"), deployed(), c.marathon.state.root.apps.size]).toEqual(["done", {}, 1]);
+  });
+
   test("conflict with a local value only where that would be used", async () => {
     const { env, checkOut, release, deployed } = await setUp();
     checkOut("ann", web({ env_file: ".env", environment: { GREETING: "$LANG $USER" } }));
@@ -161,7 +200,7 @@ describe("stored variables", () => {
     await env("set", "LANG=fr", "USER=shop", "REGION=west");
     for (const name of Object.keys(stored)) vi.stubEnv(name, "mine");
     expect([await release("ann"), deployed()]).toEqual(["done", { ...stored, GREETING: "fr shop" }]);
-    expect(await release("ann", { ".env": "LANG=de\nDEBUG=1" })).toContain("another stored value for LANG than");
+    expect(await release("ann", { ".env": "LANG=de\nDEBUG=1" })).toContain("would change DEBUG in /shop");
     expect([await release("ann", {}, { envFile: ["/dev/null"] }), deployed()]).toEqual([
       "done",
       { ...stored, GREETING: "fr shop" },
@@ -272,8 +311,63 @@ describe("a secret", () => {
     await release("ann", { ...files, ".env": "KEY=live" });
     expect([await release("bob", { ...files, ".env": "KEY=development" }), key()]).toEqual(["done", "live"]);
     await env("set", "KEY=stored");
-    expect(await release("bob")).toContain("another stored value for KEY");
-    expect([await release("bob", { ".env": null }), key()]).toEqual(["done", "stored"]);
+    expect([await release("bob"), key()]).toEqual(["done", "stored"]);
+  });
+
+  test.each([{ file: "key" }, { environment: "KEY" }])("keeps its value in a checkout that lacks its %j", async (source) => {
+    const { c, release, key, printed } = await setUp();
+    const files = web({ secrets: ["key"] }, { secrets: { key: source } });
+    expect(await release("ci", files)).toMatch(/key (does not exist|is not set).*"mesolite secret set shop\/key"/i);
+    await release("ann", { ...files, key: "live", ".env": "KEY=live" });
+    const before = c.marathon.state.root.apps.get("/shop/web");
+    expect([await release("ci"), key()]).toEqual(["done", "live"]);
+    expect(printed.filter((line) => line.includes("shop/key"))).toEqual([expect.stringContaining("keeps its stored value")]);
+    expect(c.marathon.state.root.apps.get("/shop/web")).toEqual(before);
+    expect(await release("ci", {}, { projectName: "shop-staging" })).toContain("mesolite secret set shop-staging/key");
+  });
+
+  describe("whose file another project shares", () => {
+    const staging = { projectName: "shop-staging" };
+
+    test("does not take the value of that project", async () => {
+      const { release, key, printed } = await setUp();
+      await release("ann", project("live"));
+      for (const value of ["test", "second-test"]) {
+        await release("ann", { key: value }, staging);
+        expect([await release("ann"), key(), key("shop-staging/key")]).toEqual(["done", "live", value]);
+        expect(printed.join("")).toMatch(/NOT USED.*shop-staging\/key.*--accept-other-values/s);
+      }
+      await release("ann", { key: "rotated" });
+      await release("ann", {}, staging);
+      expect([key(), key("shop-staging/key")]).toEqual(["rotated", "second-test"]);
+      await release("ann", {}, { ...staging, acceptOtherValues: true });
+      expect(key("shop-staging/key")).toBe("rotated");
+    });
+
+    test("is rotated in both if both had the same value", async () => {
+      const { release, key } = await setUp();
+      await release("ann", project("one"));
+      await release("ann", {}, staging);
+      await release("ann", { key: "two" }, staging);
+      await release("ann", {}, { projectName: "shop-pr-1" });
+      expect([await release("ann"), key(), key("shop-staging/key")]).toEqual(["done", "two", "two"]);
+    });
+
+    test("follows the repository", async () => {
+      const { checkOut, release, key } = await setUp();
+      await release("ann", project("one"));
+      checkOut("ann", { key: "two" });
+      track("key");
+      await release("ann", {}, staging);
+      expect([await release("ann"), key()]).toEqual(["done", "two"]);
+    });
+
+    test("is not compared with a value from another checkout", async () => {
+      const { release, key } = await setUp();
+      await release("ann", project("one"));
+      await release("bob", project("two"), staging);
+      expect([await release("ann", { key: "two" }), key()]).toEqual(["done", "two"]);
+    });
   });
 });
 
