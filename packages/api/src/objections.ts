@@ -120,6 +120,9 @@ export const projectOriginSchema = object(
     differingVariables: array(name("A name."), "The stored variables that the client has with another value.")
       .max(1000)
       .optional(),
+    overriddenVariables: array(name("A name."), "The stored variables that have replaced another value of an uncommitted `.env`.")
+      .max(1000)
+      .optional(),
     localValues: array(localValueSchema, "Only a checkout or token that has supplied the current ones may change these.")
       .max(10_000)
       .optional(),

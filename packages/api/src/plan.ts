@@ -222,8 +222,9 @@ const secretPlanSchema = object(
     changedBy: string("The principal that set the stored value.").optional(),
     earlierVersion: string("With `keep`, the version of the earlier value that the request has, for a week.").optional(),
     hasOtherSupplier: boolean(
-      "With `keep`, whether the stored value came from elsewhere. `accept=otherValues` replaces it.",
+      "With `keep`, whether one of the two values came from elsewhere. `accept=otherValues` replaces it.",
     ).optional(),
+    meantFor: string("With `hasOtherSupplier`, the secret of another project that got this value from the checkout.").optional(),
     apps: array(string(), "The apps and pods that start or restart with the value."),
     otherApps: array(string(), "The apps and pods outside the request, whose instances keep the old value."),
   },

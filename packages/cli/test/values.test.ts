@@ -8,6 +8,7 @@ import { decodeBase64, decodeUtf8 } from "@mesolite/wire";
 import { Command } from "commander";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { cluster } from "../../marathon/test/cluster.ts";
+import { allow, teams } from "../../marathon/test/teams.ts";
 import { apply } from "../src/apply/apply.ts";
 import { rollBack } from "../src/rollout/rollout.ts";
 import { addEnvCommand } from "../src/secret/env-command.ts";
@@ -359,6 +360,17 @@ describe("a secret", () => {
       checkOut("ann", { key: "two" });
       track("key");
       await release("ann", {}, staging);
+      expect([await release("ann"), key()]).toEqual(["done", "two"]);
+    });
+
+    test("is not compared with a secret that the user may not change", async () => {
+      const { c, release, key } = await setUp();
+      c.principal = "ann";
+      await release("ann", project("one"));
+      await release("ann", { key: "two" }, staging);
+      const rules = [allow("ann", "/shop", "/shop/%")];
+      const { acls } = teams({ view_apps: [allow("ann", "/", "/%")], update_apps: rules }).c.marathon.state.config;
+      Object.assign(c.marathon.state.config, { acls });
       expect([await release("ann"), key()]).toEqual(["done", "two"]);
     });
 

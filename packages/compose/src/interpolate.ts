@@ -7,6 +7,8 @@ export interface EnvLine {
   readonly file: string;
   /** The variables that its value refers to. */
   readonly uses: ReadonlySet<string>;
+  /** Whether a stored variable has replaced another value on the line. */
+  readonly isOverridden?: boolean;
 }
 
 /** @param onLine is called if the value comes from an env file */

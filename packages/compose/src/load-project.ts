@@ -9,7 +9,7 @@ import { type Node, parseDocuments } from "./parse-tree.ts";
 import type { ImagePin } from "./image-pin.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
 import { projectVariables, type VariableSources } from "./project-variables.ts";
-import type { ReadFile } from "./read-file.ts";
+import { pathOf, type ReadFile } from "./read-file.ts";
 
 export { pathOf, readBytes, readText } from "./read-file.ts";
 
@@ -64,6 +64,8 @@ export interface ComposeInput extends VariableSources, MountInput {
   readonly profiles?: readonly string[] | undefined;
   /** The profiles if neither `profiles` nor `COMPOSE_PROFILES` selects any. */
   readonly defaultProfiles?: readonly string[] | undefined;
+  /** The names of the cluster's secrets. Needed only if the checkout lacks the value of one. */
+  readonly storedSecrets?: ReadonlySet<string> | undefined;
   /** Without it, the result is that for a new project whose images have no volumes. */
   readonly cluster?: ClusterState | undefined;
   /** Without it, the services use Docker's bridge and host ports. */
@@ -89,6 +91,7 @@ export interface Project extends MountInput {
   readonly services: ReadonlyMap<string, Node>;
   readonly variables: Variables;
   readonly stored?: ComposeInput["stored"];
+  readonly storedSecrets?: ComposeInput["storedSecrets"];
   readonly readFile: ComposeInput["readFile"];
   readonly cluster?: ComposeInput["cluster"];
   readonly network?: ComposeInput["network"];
@@ -170,6 +173,7 @@ export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNa
     services,
     variables,
     stored: input.stored,
+    storedSecrets: input.storedSecrets,
     readFile,
     problems,
   };
@@ -182,6 +186,17 @@ export function variablesAt(node: Node, { variables, problems }: Project): Varia
     problems.budget.spend(node, value?.length ?? 0);
     return value;
   };
+}
+
+/** Says why the checkout has no value for one of the top-level `secrets`, if it lacks the file or the variable. @throws InvalidValue */
+export function missingSourceOf(
+  declaration: Node,
+  project: Project,
+): { readonly node: Node; readonly reason: string } | undefined {
+  const [file, variable] = [field(declaration, "file"), field(declaration, "environment")];
+  if (file) return project.readFile(pathOf(file)) ? undefined : { node: file, reason: `${pathOf(file)} does not exist` };
+  if (!variable || variablesAt(variable, project)(textOf(variable)) !== undefined) return undefined;
+  return { node: variable, reason: `the variable ${textOf(variable)} is not set` };
 }
 
 /** Converts a Compose name to a segment of an app ID. */

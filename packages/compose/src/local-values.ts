@@ -8,13 +8,17 @@ import type { Node } from "./parse-tree.ts";
 import { pathOf } from "./read-file.ts";
 import type { ProjectSecret } from "./service-mounts.ts";
 
-type Values = Pick<ProjectOrigin, "localValues" | "differingVariables" | "committedSecrets" | "secretsFromVariables">;
+type Values = Pick<
+  ProjectOrigin,
+  "localValues" | "differingVariables" | "overriddenVariables" | "committedSecrets" | "secretsFromVariables"
+>;
 
 export class LocalValues {
   readonly #project: Project;
   readonly #isCommitted: (file: string) => boolean;
   readonly #values = new Map<string, LocalValue>();
   readonly #differing = new Set<string>();
+  readonly #overridden = new Set<string>();
 
   constructor(project: Project, input: ComposeInput) {
     this.#project = project;
@@ -25,6 +29,7 @@ export class LocalValues {
   lookUp(name: string, node?: Node): { readonly value: string | undefined; readonly line: EnvLine | undefined } {
     let line: EnvLine | undefined;
     const value = (node?.scope?.variables ?? this.#project.variables)(name, (found) => (line = found));
+    if (line?.isOverridden && !this.#isCommitted(line.file)) this.#overridden.add(name);
     return { value, line };
   }
 
@@ -37,7 +42,8 @@ export class LocalValues {
     const { id, stored } = this.#project;
     // The stored variables belong to `.env`. Another file of `env_file` may give a name its own value.
     const other = envFile === undefined || envFile === ".env" ? stored?.get(name) : undefined;
-    if (other !== undefined && other !== value && !(file !== undefined && this.#isCommitted(file))) this.#differing.add(name);
+    if (other !== undefined && other !== value && !(file !== undefined && this.#isCommitted(file)))
+      (envFile === undefined ? this.#differing : this.#overridden).add(name);
     if (other !== undefined || file === undefined || name.startsWith("COMPOSE_")) return;
     const digest = hash("sha256", JSON.stringify([id, name, value])).slice(0, 16);
     const isCommitted = this.#isCommitted(file) || undefined;
@@ -59,8 +65,13 @@ export class LocalValues {
       if (content || (variable && stored?.has(textOf(variable)))) secretsFromVariables.push(name);
       else if (source !== undefined && this.#isCommitted(source)) committedSecrets.push(name);
     }
-    const differingVariables = [...this.#differing];
-    return { localValues: [...this.#values.values()], differingVariables, committedSecrets, secretsFromVariables };
+    return {
+      localValues: [...this.#values.values()],
+      differingVariables: [...this.#differing],
+      overriddenVariables: [...this.#overridden],
+      committedSecrets,
+      secretsFromVariables,
+    };
   }
 
   /** Compares a variable with the stored one. @returns the env file that has it */

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
-import { appSegmentOf, type ComposeInput, loadProject, pathOf } from "./load-project.ts";
-import { field, itemsOf } from "./node-values.ts";
+import { appSegmentOf, type ComposeInput, loadProject, missingSourceOf, pathOf } from "./load-project.ts";
+import { entriesOf, field, itemsOf } from "./node-values.ts";
 import { problemLine, Problems } from "./problems.ts";
 
 export interface ProjectOutline {
@@ -11,6 +11,8 @@ export interface ProjectOutline {
   readonly selected: string | undefined;
   /** Whether a required variable is missing, or the files have another error. */
   readonly hasErrors: boolean;
+  /** Whether the file or the variable of a secret is missing. */
+  readonly lacksSecret: boolean;
   /** The apps of all profiles, by the name of the service and by the last segment of the ID. */
   readonly appIds: ReadonlyMap<string, string>;
   /** Whether a file has `format: raw`. One that no `env_file` names stands in for the project's `.env`. */
@@ -37,11 +39,15 @@ export function outlineProject(input: ComposeInput): Result<ProjectOutline> {
   });
   const isRawEnvFile = (path: string): boolean =>
     isRaw.get(resolve(workingDirectory, path)) ?? isRaw.get(resolve(directory, ".env")) ?? false;
+  const lacksSecret = problems.conclude(() =>
+    entriesOf(field(project.root, "secrets")).some(([, declaration]) => missingSourceOf(declaration, project)),
+  );
   return ok({
     id,
     appIds,
     isRawEnvFile,
     hasErrors: errors.length > 0,
+    lacksSecret: lacksSecret === true,
     hasExplicitId,
     selected,
   });

@@ -11,7 +11,7 @@ export interface VariableSources {
   readonly readFile: ReadFile;
   /** These files replace `.env`, and each overrides the previous ones. */
   readonly envFiles?: readonly string[] | undefined;
-  /** The variables that the cluster stores for the project. They override committed files. Marathon objects to another local value. */
+  /** The variables that the cluster stores for the project. They override `.env` and committed files. Marathon objects to another local value. */
   readonly stored?: ReadonlyMap<string, string> | undefined;
   /** Whether a file is in the project's repository, and unchanged. */
   readonly isCommitted?: ((path: string) => boolean) | undefined;
@@ -48,13 +48,17 @@ interface Reading extends Pick<VariableSources, "stored" | "isCommitted"> {
 
 /** Adds the variables that `outer` does not set. Their values can also refer to stored ones. @throws InvalidValue */
 export function withEnvFiles(outer: Variables, files: readonly string[], reading: Reading): Variables {
-  const { readFile, problems, position, isRequired, stored, isCommitted } = reading;
+  const { readFile, problems, position, isRequired = true, stored, isCommitted } = reading;
   const [values, lines] = [new Map(stored), new Map<string, EnvLine>()];
   for (const file of files) {
     const text = readText(readFile, file, position ?? { file, line: 1, path: "" }, isRequired);
-    const overriding = stored?.size && isCommitted?.(file) ? stored : undefined;
+    const overriding = stored?.size && (!isRequired || isCommitted?.(file)) ? stored : undefined;
     parseEnvFile(file, text, (name) => outer(name) ?? overriding?.get(name), problems, false, values, lines);
-    for (const [name, value] of overriding ?? []) if (lines.get(name)?.file === file) values.set(name, value);
+    for (const [name, value] of overriding ?? []) {
+      if (lines.get(name)?.file !== file) continue;
+      lines.set(name, { file, uses: new Set(), isOverridden: values.get(name) !== value });
+      values.set(name, value);
+    }
   }
   return (name, onLine) => {
     const [value, line] = [outer(name, onLine), lines.get(name)];

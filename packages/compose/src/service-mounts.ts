@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { basename, posix, relative, resolve } from "node:path";
 import { anonymousName, holderName, keptVolumesOf, residentOverrides, sharedAnonymousName } from "./anonymous-volumes.ts";
-import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
+import { missingSourceOf, pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
 import { LocalPaths, type PathMount } from "./local-paths.ts";
 import { booleanOf, entriesOf, field, optionalField, textOf, refuseOtherKeys } from "./node-values.ts";
@@ -44,7 +44,7 @@ export interface ServiceMounts {
   readonly configDigest: string | undefined;
 }
 
-/** A secret that is mounted as a file. It has no value if it exists outside the project. */
+/** A secret that is mounted as a file. It has no value if only the cluster has one. */
 interface StoredFile {
   readonly name: string;
   readonly value?: ProjectSecret["value"];
@@ -342,6 +342,14 @@ export function declaredSecretOf(key: string, project: Project): StoredFile | un
 function storedFile(declaration: Node, type: string, key: string, project: Project): StoredFile {
   const name = `${project.id.slice(1)}/${type === "configs" ? "configs/" : ""}${key}`;
   if (type === "secrets" && isGenerated(declaration, project)) return { name, value: "generated" };
+  const missing = type === "secrets" && project.storedSecrets && missingSourceOf(declaration, project);
+  if (missing) {
+    const { node, reason } = missing;
+    if (!project.storedSecrets?.has(name))
+      throw new InvalidValue(node, `${reason}, and the cluster has no value. Provide it, or run "mesolite secret set ${name}"`);
+    project.problems.warn(node, `${reason}, so ${name} keeps its stored value`);
+    return { name };
+  }
   const file = field(declaration, "file");
   const value = file ? readBytes(project.readFile, pathOf(file), file) : inlineContent(declaration, project);
   if (value.length > maxSecretBytes)

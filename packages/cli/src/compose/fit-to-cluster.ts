@@ -63,6 +63,8 @@ export async function fitToCluster(
     },
     false,
   );
+  const overridden = fitted.origin?.overriddenVariables ?? [];
+  if (overridden.length > 0) writeErr(`${group.id} has stored values that override .env: ${overridden.join(", ")}\n`);
   const origin = fitted.origin && { ...fitted.origin, expiresInSeconds: options.expires };
   return fitPorts({ ...fitted, origin }, marathon, portPlan);
 }

@@ -12,7 +12,8 @@ import type { ProjectFiles } from "./read-compose.ts";
 import { withRecordedSources, withSourcesOfOther } from "./recorded-sources.ts";
 
 /**
- * Adds what the cluster knows before a project can be converted: its team's group, its recorded files, and its variables.
+ * Adds what the cluster knows before a project can be converted: its team's group, its recorded files, its variables, and
+ * the names of the secrets if the checkout lacks one.
  * @param checkFiles throws the errors of the files, which are also worth knowing without a cluster
  * @throws CommandError
  */
@@ -36,12 +37,15 @@ export async function withStored(
     const recorded = source?.sources
       ? withSourcesOfOther(completed, defaultFiles, id, source.id, source.sources)
       : record?.sources && withRecordedSources(completed, defaultFiles, id, record.sources);
-    if (!recorded) return completed;
-    // The recorded files can have another name for the project than the one that has selected it.
-    const again = outlineProject(recorded);
-    return again.ok && again.value.id !== id ? { ...recorded, projectName: id, parentGroup: undefined } : recorded;
+    // The recorded files and stored variables can have another name for the project than the one that has selected it.
+    const named = recorded ?? completed;
+    const again = outlineProject(named);
+    if (!again.ok || (again.value.id === id && !again.value.lacksSecret)) return named;
+    const secrets = await optional(marathonAt(marathon).secrets.list());
+    const storedSecrets = secrets && new Set(secrets.map(({ name }) => name));
+    return { ...named, storedSecrets, ...(again.value.id !== id && { projectName: id, parentGroup: undefined }) };
   } catch (error) {
-    if (!(error instanceof CommandError)) throw error;
+    if (!(error instanceof CommandError) || outline.value.lacksSecret) throw error;
     // A variable that seems to be missing may be a stored one.
     if (outline.value.hasErrors || (defaultFiles === "none" && input.projectName)) writeErr(`${error.message}\n`);
     checkFiles();

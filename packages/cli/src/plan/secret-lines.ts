@@ -2,12 +2,13 @@ import type { Plan, SecretPlan } from "@mesolite/api";
 
 /** Describes what a release does with a secret. */
 export function secretLines(secret: SecretPlan): readonly string[] {
-  const { name, change, changedAt = "", changedBy, earlierVersion, otherApps } = secret;
+  const { name, change, changedAt = "", changedBy, earlierVersion, meantFor, otherApps } = secret;
   const set = `${changedBy ?? "was"} set on ${changedAt.slice(0, 16).replace("T", " at ")} UTC`;
+  const reason = meantFor === undefined ? `the value that ${set} came from elsewhere` : `it has the value of ${meantFor}`;
   if (secret.hasOtherSupplier)
     return [
-      `Secret ${name}: your copy differs and is NOT USED, because the value that ${set} came from elsewhere`,
-      `  To replace that value, add --accept-other-values, or run "mesolite secret set ${name}"`,
+      `Secret ${name}: your copy differs and is NOT USED, because ${reason}`,
+      `  To replace the stored value, add --accept-other-values, or run "mesolite secret set ${name}"`,
     ];
   const texts: Readonly<Record<SecretPlan["change"], string>> = {
     create: "new",

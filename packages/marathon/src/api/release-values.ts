@@ -4,6 +4,7 @@ import type { ApiRequestEvent } from "../messages.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { filledFieldsAfter } from "../secrets/keep-variables.ts";
+import { ownerAmong } from "../releases/shared-secret-files.ts";
 import { maySupplySecret, suppliersAfter, suppliersOf } from "../secrets/suppliers.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
@@ -47,7 +48,8 @@ function prepareValues(
     const project = projects.find(({ supply }) => supply.id === parentId(`/${name}`));
     if (!project || !value || project.supply.origin.definedSecrets?.includes(name) || (isInitial && state.secrets.has(name)))
       return one;
-    const checked = { ...one, isFromOtherSupplier: !maySupplySecret(state, project.supply, project.before, name) };
+    const isFromOtherSupplier = !maySupplySecret(state, project.supply, project.before, name);
+    const checked = { ...one, isFromOtherSupplier, meantFor: isAccepted ? undefined : ownerAmong(state, request, one.sameIn) };
     const change = secretChangeOf(state, checked);
     if (change !== "keep") project.own.set(name, isWritten({ change }));
     return checked;

@@ -32,6 +32,7 @@ import { nested, violation } from "../runspec/failure.ts";
 import { absoluteId, parentId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
+import { findCopies } from "../releases/shared-secret-files.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
 import { maxGroups, prepareApply } from "./apply.ts";
@@ -101,10 +102,9 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
       return rejected(`/secrets/${name}`, error.violations.flatMap(({ errors }) => errors).join("; "));
     }
     length += value.value?.sealed.length ?? 0;
-    if (
-      sent.push({ name, value: value.value, isInitial: initialSecrets.includes(name) }) > maxSecrets ||
-      length > maxSealedLength
-    )
+    const isInitial = initialSecrets.includes(name);
+    const sameIn = value.value && !isInitial ? findCopies(state, origins.value, name, value.value, seal) : undefined;
+    if (sent.push({ name, value: value.value, isInitial, sameIn }) > maxSecrets || length > maxSealedLength)
       return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
   }
   return ok({ definitions, keep, secrets: sent, projects: origins.value, steps: steps.value } satisfies SealedRelease);

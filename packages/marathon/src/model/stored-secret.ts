@@ -71,7 +71,7 @@ export interface SecretSeal {
   readonly keyId: string;
   /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
-  /** Only to return a variable, and to check an earlier value before it is restored. */
+  /** Only to return a variable, to compare secrets, and to check an earlier value before it is restored. */
   readonly decrypt?: ((sealed: string, name: string) => Uint8Array | undefined) | undefined;
   /** Whether a ciphertext has this value. Not needed if equal values have equal ciphertexts. */
   readonly matches?: ((sealed: string, value: Uint8Array, name: string) => boolean) | undefined;

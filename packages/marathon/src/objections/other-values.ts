@@ -14,9 +14,9 @@ export const otherValues: Rule = function* (change) {
   const { state, update, projects, principal } = change;
   const found: Objection[] = [];
   for (const [id, origin] of projects) {
-    const { differingVariables: differing = [] } = origin;
+    const { differingVariables: differing = [], overriddenVariables: overridden = [] } = origin;
     if (differing.length > 0) {
-      const text = `${id} has another stored value for ${listOf(differing)} than your shell or .env file. To deploy the stored values, unset yours, or ignore the file with --env-file /dev/null. To change a stored value, run "mesolite env set NAME -p ${id}".`;
+      const text = `${id} has another stored value for ${listOf(differing)} than your shell or --env-file. To deploy the stored values, unset yours. To change a stored value, run "mesolite env set NAME -p ${id}".`;
       found.push({ code: "variableDiffers", id, text });
     }
     // The objection would confirm a guess of a value.
@@ -24,11 +24,17 @@ export const otherValues: Rule = function* (change) {
     const supply = { id, origin, principal };
     const suppliers = suppliersOf(state, supply);
     const stored = currentHistoryOf(state, id).variables;
+    // A .env that contradicts the stored variables may be for development, whichever checkout has it.
+    const isSupplier = overridden.length === 0 && suppliesVariables(supply, suppliers);
     // A project that has stored variables, but no record, may never have been released with a local .env.
-    if (suppliesVariables(supply, suppliers) && (suppliers.values || stored.size === 0)) continue;
+    if (isSupplier && (suppliers.values || stored.size === 0)) continue;
     const names = yield* changedVariables(change, origin, suppliers.values, stored);
     if (names.size === 0) continue;
-    const text = `Your env files would change ${listOf([...names])} in ${id}, whose values came from elsewhere. Store the project's values with "mesolite env import", and ignore a development .env with --env-file /dev/null. To deploy your values, add --accept-other-values.`;
+    const reason =
+      overridden.length > 0
+        ? `which stores another ${listOf(overridden)} than your .env has`
+        : "whose values came from elsewhere";
+    const text = `Your env files would change ${listOf([...names])} in ${id}, ${reason}. Store the project's values with "mesolite env import", and ignore a development .env with --env-file /dev/null. To deploy your values, add --accept-other-values.`;
     found.push({ code: "variableDiffers", id, text, consent });
   }
   for (const [id, names] of update.outdatedVariables) {

@@ -10,6 +10,7 @@ import { isWithin } from "../runspec/path-id.ts";
 import type { RootDraft } from "../runspec/root.ts";
 import { receivedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
 import { getsPending, releaseOfValue } from "../secrets/pending-secrets.ts";
+import type { SecretCopy } from "./shared-secret-files.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
@@ -24,6 +25,9 @@ export interface SentSecret {
   readonly isDefined?: boolean | undefined;
   /** Whether another client has supplied the stored value. */
   readonly isFromOtherSupplier?: boolean | undefined;
+  readonly sameIn?: readonly SecretCopy[] | undefined;
+  /** The secret of another project that the value belongs to. */
+  readonly meantFor?: string | undefined;
 }
 
 export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
@@ -38,7 +42,7 @@ export function secretChangeOf(state: MarathonState, sent: SentSecret): SecretPl
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
   if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
   if (isDefined && stored.release !== undefined) return "update";
-  return sent.isFromOtherSupplier || isOutOfDate(state, sent) ? "keep" : "update";
+  return sent.isFromOtherSupplier || sent.meantFor !== undefined || isOutOfDate(state, sent) ? "keep" : "update";
 }
 
 function isOutOfDate({ secrets, reencryptions }: MarathonState, { name, value }: SentSecret): boolean {
@@ -67,7 +71,8 @@ export function* restartUsers(
       const change = secretChangeOf(state, one);
       const earlierVersion = change === "keep" ? one.value?.earlierVersion : undefined;
       const hasOtherSupplier = (change === "keep" && !isOutOfDate(state, one)) || undefined;
-      const plan = { name: one.name, change, changedAt: valueSince, changedBy, earlierVersion, hasOtherSupplier };
+      const meantFor = hasOtherSupplier && one.meantFor;
+      const plan = { name: one.name, change, changedAt: valueSince, changedBy, earlierVersion, hasOtherSupplier, meantFor };
       return [one.name, { ...plan, apps, otherApps }];
     }),
   );
