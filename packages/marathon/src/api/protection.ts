@@ -4,7 +4,7 @@ import { err, ok, type Result, tokenPrincipalPrefix } from "@mesolite/base";
 import type { ApiRequestEvent } from "../messages.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
+import { forgetRemovedProjects } from "../volumes/forget-removed-projects.ts";
 import { violation } from "../runspec/failure.ts";
 import { absoluteId, segmentsOf } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";

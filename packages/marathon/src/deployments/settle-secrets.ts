@@ -2,7 +2,7 @@
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { type PendingValue, remembered, type StoredSecret } from "../model/stored-secret.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
-import { forgetRemovedProjects, groupOfSecret } from "../releases/forget-removed-projects.ts";
+import { forgetRemovedProjects, groupOfSecret } from "../volumes/forget-removed-projects.ts";
 import { namedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
 import { keepEarlierValues } from "../secrets/keep-earlier-values.ts";
 import { getsPending, type PendingSecret, pendingSecrets } from "../secrets/pending-secrets.ts";

@@ -16,7 +16,7 @@ import { forbiddenChange } from "../permissions/forbidden-change.ts";
 import { forbiddenNames } from "../permissions/forbidden-names.ts";
 import { restoreHiddenValues } from "../permissions/hidden-values.ts";
 import { accessOf } from "../permissions/permissions.ts";
-import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
+import { forgetRemovedProjects } from "../volumes/forget-removed-projects.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { withAutoscaledCount } from "../runspec/app/autoscale-settings.ts";

@@ -8,7 +8,7 @@ import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import { type Caller, forbidden } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
-import { forgetRemovedProjects } from "../releases/forget-removed-projects.ts";
+import { forgetRemovedProjects } from "./forget-removed-projects.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { isWithin, parentId } from "../runspec/path-id.ts";

@@ -3,7 +3,7 @@ import { secretPath } from "../permissions/permissions.ts";
 import { parentId } from "../runspec/path-id.ts";
 import { isRemoved } from "../state/project-state.ts";
 import type { Turn } from "../turn.ts";
-import { allVolumes } from "../volumes/list-volumes.ts";
+import { allVolumes } from "./list-volumes.ts";
 
 /**
  * Deletes the records of the removed projects among `ids` that have no volume, secret or variable left. Until then, the record keeps
