@@ -4,8 +4,6 @@ import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { microsecondsOf } from "./service-keys.ts";
 
-export { environmentOf, type Label, labelsOf } from "./service-environment.ts";
-
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
   readonly entrypoint: string | undefined;

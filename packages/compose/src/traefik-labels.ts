@@ -1,6 +1,6 @@
 /** Groups the labels of Traefik 2 and 3 by the router, service or middleware that they configure. */
 import type { Position, Problems } from "./problems.ts";
-import type { Label } from "./service-fields.ts";
+import type { Label } from "./service-environment.ts";
 
 export interface Option extends Label {
   /** The whole label as it is written. */

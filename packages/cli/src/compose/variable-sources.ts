@@ -1,10 +1,10 @@
 /** Gives the Compose reader the environment of the command, its env files, and access to other files. */
-import { spawnSync } from "node:child_process";
 import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
 import type { ComposeInput } from "@mesolite/compose";
 import { CommandError } from "../report.ts";
+import { gitIn } from "./git.ts";
 import type { ProjectOptions } from "./project-options.ts";
 
 /** The largest env file, secret, included or extended file that is read. */
@@ -39,7 +39,7 @@ function isCommitted(path: string): boolean {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return false;
   const file = realpathSync(path);
   const args = ["--literal-pathspecs", "ls-files", "-v", "--cached", "--modified", "--", basename(file)];
-  return /^H .*\n$/.test(spawnSync("git", args, { cwd: dirname(file), encoding: "utf8", timeout: 10_000 }).stdout);
+  return /^H .*$/.test(gitIn(dirname(file))(...args) ?? "");
 }
 
 function readEnvFile(path: string, origin: string): Uint8Array {
