@@ -104,8 +104,11 @@ test("a command after the start that fails, or a kill during one, ends the launc
 
 test("a mount gets its SELinux label", async () => {
   const volumes = [{ hostPath: `${world.directory}/labelled`, containerPath: "/a/", readOnly: true, bindOptions: ["z"] }];
-  const { data } = await start(world.command("exit", { volumes }));
+  const spec = world.command("exit", { volumes });
+  const { data } = await start(spec);
   expect(new TextDecoder().decode(data)).toContain('/labelled:/a:ro,z"');
+  await exitOf(spec);
+  await containerizer.destroy(spec.containerId);
 });
 
 test("supports colons in the sandbox path, and host paths that do not exist yet", async () => {
