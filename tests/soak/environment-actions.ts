@@ -4,7 +4,7 @@ import { eventually } from "../support/eventually.ts";
 import { ciUser, curlCommand, deployers, previewUser, waitMs } from "./cluster.ts";
 import type { Environment, Environments, Release } from "./environments.ts";
 import type { Random } from "./random.ts";
-import { apply, timeout } from "./releases.ts";
+import { plainApply, timeout } from "./releases.ts";
 
 type Action = (team: Environments, random: Random) => Promise<void>;
 
@@ -52,7 +52,7 @@ export async function createEnvironments(team: Environments, random: Random): Pr
 async function create(team: Environments, random: Random, target: Environment, options = ""): Promise<void> {
   const [KEY, secret] = [random.word("key"), random.word("secret")];
   await team.run(`echo KEY=${KEY} | mesolite env import - -p ${target.name}`);
-  const command = `${apply} -p ${target.name} ${target.files} ${options}`;
+  const command = `${plainApply} -p ${target.name} ${target.files} ${options}`;
   await team.release(target, { command, changes: { STAGE: target.stage, KEY, secret } });
 }
 
@@ -87,18 +87,18 @@ async function pushPullRequest(team: Environments, random: Random): Promise<void
 
 async function forgetFiles(team: Environments, random: Random): Promise<void> {
   const target = pickLasting(team, random);
-  await releaseCommit(team, random, target, { command: `${apply} -p ${target.name}` });
+  await releaseCommit(team, random, target, { command: `${plainApply} -p ${target.name}` });
 }
 
 async function updatePreview(team: Environments, random: Random): Promise<void> {
   const { preview } = team.all;
   await pushPullRequest(team, random);
-  await team.release(preview, { command: `${apply} -p ${preview.name} ${preview.files} ${expires}` });
+  await team.release(preview, { command: `${plainApply} -p ${preview.name} ${preview.files} ${expires}` });
 }
 
 async function nameByVariable(team: Environments, random: Random): Promise<void> {
   const { staging } = team.all;
-  await releaseCommit(team, random, staging, { command: `COMPOSE_PROJECT_NAME=${staging.name} ${apply} ${staging.files}` });
+  await releaseCommit(team, random, staging, { command: `COMPOSE_PROJECT_NAME=${staging.name} ${plainApply} ${staging.files}` });
 }
 
 /** Staging runs a branch, whose commit never becomes part of main. */
@@ -135,7 +135,7 @@ async function releaseWithOtherLang(team: Environments, random: Random): Promise
   const [target, LANG] = [pickLasting(team, random), "fr_FR.UTF-8"];
   await pushCommit(team, random);
   await team.run(`mesolite env set LANG=${LANG} -p ${target.name}`);
-  await team.release(target, { command: `LANG=C.UTF-8 ${apply} -p ${target.name} ${target.files}`, changes: { LANG } });
+  await team.release(target, { command: `LANG=C.UTF-8 ${plainApply} -p ${target.name} ${target.files}`, changes: { LANG } });
 }
 
 /** The name of staging starts with that of production, whose checkout the commands run in. */
@@ -176,7 +176,7 @@ async function openPreviewFromLaptop(team: Environments, random: Random): Promis
   await expirePreview(team, random);
   await team.checkOut(random.pick(deployers), "feature");
   await team.prepare(`printf '%s\\n' KEY=${KEY} REGION=${REGION} > .env`);
-  const command = `${apply} -p ${preview.name} ${preview.files} ${expires}`;
+  const command = `${plainApply} -p ${preview.name} ${preview.files} ${expires}`;
   await team.release(preview, { command, changes: { STAGE: preview.stage, KEY, REGION, secret } });
   await team.run(`mesolite env set MAIL=${MAIL} -p ${preview.name}`);
   await team.release(preview, { command, changes: { MAIL } });
@@ -211,7 +211,7 @@ async function releaseWithDevelopmentEnv(team: Environments, random: Random): Pr
 async function releaseWrongFiles(team: Environments, random: Random): Promise<void> {
   const { production } = team.all;
   const files = random.pick(["-f compose.yaml", "-f compose.yaml -f compose.override.yaml"]);
-  await releaseCommit(team, random, production, { ...mistake, command: `${apply} -p ${production.name} ${files}` });
+  await releaseCommit(team, random, production, { ...mistake, command: `${plainApply} -p ${production.name} ${files}` });
 }
 
 /** A pull request has copied production's host name into the file of the preview. */
@@ -219,7 +219,7 @@ async function routeProductionToPreview(team: Environments, random: Random): Pro
   const { production, preview } = team.all;
   await pushPullRequest(team, random);
   await team.prepare(`sed -i 's|"${preview.name}.test"|"${production.name}.test", "path": "/login"|' compose.preview.yaml`);
-  await team.release(preview, { ...forbidden, command: `${apply} -p ${preview.name} ${preview.files} ${expires}` });
+  await team.release(preview, { ...forbidden, command: `${plainApply} -p ${preview.name} ${preview.files} ${expires}` });
 }
 
 async function protectProduction(team: Environments, random: Random): Promise<void> {

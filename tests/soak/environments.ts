@@ -5,7 +5,7 @@ import { boxImage, ciUser, type Cluster, curlCommand, type Deployer, previewUser
 import { type Container, containersOf, pairsOf, runIn } from "./containers.ts";
 import type { Outcome, Problem } from "./model.ts";
 import type { Random } from "./random.ts";
-import { apply } from "./releases.ts";
+import { plainApply } from "./releases.ts";
 import { expectNone, Transcript } from "./transcript.ts";
 
 export type Stage = "production" | "staging" | "preview";
@@ -89,7 +89,7 @@ export class Environments extends Transcript {
   /** Applies the current checkout, and checks all projects. No release passes an option that gives consent. */
   async release(
     target: Environment,
-    { command = `${apply} -p ${target.name} ${target.files}`, allowed, changes, keyFile }: Release = {},
+    { command = `${plainApply} -p ${target.name} ${target.files}`, allowed, changes, keyFile }: Release = {},
   ): Promise<void> {
     const key = keyFile ?? changes?.secret ?? target.expected?.secret;
     const site = (await this.prepare(`echo ${key} > master.key; echo $(cat site/*)`)).trim();

@@ -18,7 +18,9 @@ import type { Trial } from "./trial.ts";
 
 export const timeout = `--timeout ${waitMs / 1_000}secs`;
 /** Scripts always pass `--yes`, so it must not count as consent to lose data. */
-export const apply = `mesolite apply --yes ${timeout}`;
+export const plainApply = `mesolite apply --yes ${timeout}`;
+/** The two deployers take turns to replace the values of untracked files. The sequences of environments give no such consent. */
+export const apply = `${plainApply} --accept-other-values`;
 const anyOutcome: readonly Outcome[] = ["succeeded", "refused", "failed"];
 
 export async function create(trial: Trial, random: Random): Promise<void> {
