@@ -1,4 +1,4 @@
-// What a team does to production, staging and a preview. Daily work must succeed without consent. A mistake may be refused, or
+// A team's actions on production, staging and a preview. Daily work must succeed without consent. A mistake may be refused, or
 // succeed without doing harm.
 import { eventually } from "../support/eventually.ts";
 import { ciUser, curlCommand, deployers, previewUser, waitMs } from "./cluster.ts";

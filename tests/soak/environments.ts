@@ -12,7 +12,7 @@ export type Stage = "production" | "staging" | "preview";
 export type User = Deployer | typeof ciUser | typeof previewUser;
 
 const variables = ["STAGE", "KEY", "REGION", "MAIL", "LANG"] as const;
-/** What the container sees: its variables, the uploaded files, the secret, and the rows in its volume. Absent means empty. */
+/** The state of the container: its variables, the uploaded files, the secret, and the rows in its volume. Absent means empty. */
 export type Settings = Partial<Record<(typeof variables)[number] | "site" | "secret" | "rows", string>>;
 
 export interface Environment {
@@ -139,7 +139,7 @@ export class Environments extends Transcript {
 export interface Release {
   readonly command?: string;
   readonly allowed?: readonly Outcome[];
-  /** What a success changes, besides the uploaded files. */
+  /** The changes after a success, besides the uploaded files. */
   readonly changes?: Settings;
   /** The content of the secret's file, which Git ignores. Default: the project's own value. */
   readonly keyFile?: string;

@@ -8,7 +8,7 @@ interface Labelled {
   readonly labels?: Labels | undefined;
 }
 
-/** What the labels of an app and its tasks show. Most are parts of the app's `compose` field. */
+/** The properties in the labels of an app and its tasks. Most are parts of the app's `compose` field. */
 export interface AppProperties {
   readonly composeService?: string | undefined;
   /** The volumes whose size is exactly `composeDefaultVolumeMiB`. See `volumeLimitMiB`. */
@@ -22,7 +22,7 @@ export interface AppProperties {
   readonly portablePaths?: readonly string[] | undefined;
 }
 
-/** What the labels of a port mapping show of its fields. */
+/** The fields of a port mapping that its labels repeat. */
 interface PortProperties {
   readonly hostProtocol?: string | undefined;
   readonly isKept?: boolean | undefined;

@@ -92,7 +92,7 @@ describe("every route that writes", () => {
   const [web, added] = [{ id: "/eng/shop/web", cmd: "evil" }, sleepApp("/eng/shop/more", 1)];
   const parent = { id: "/eng", apps: [] };
 
-  /** What a colleague may not do, and what stays possible. `"cluster"` marks a route that cannot name a part of a project. */
+  /** A colleague's forbidden and allowed requests. `"cluster"` marks a route that cannot name a part of a project. */
   const requests: Record<WriteOperationId, { refused?: Request[]; open?: Request[] } | "cluster"> = {
     createApp: {
       refused: [

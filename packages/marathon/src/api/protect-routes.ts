@@ -64,7 +64,7 @@ function appsOf(deployments: readonly Deployment[]): readonly Target[] {
   return deployments.flatMap(({ plan }) => named("app", affectedApps(plan)));
 }
 
-/** What an app or job newly reaches outside itself. A releaser grants that once. */
+/** Returns the volumes, hosts and sidecar owner that an app or job starts to use. Only a new use needs a releaser. */
 function reachOf({ config }: MarathonState, before: App | null | undefined, after: App): readonly Target[] {
   const writtenBy = (app: App): string[] => namedMountsOf(app).flatMap(({ name, isWritable }) => (isWritable ? name : []));
   const volumes = writtenBy(after).filter((name) => !before || !writtenBy(before).includes(name));

@@ -1,11 +1,11 @@
-/** What a project records about its secrets and variables. No route returns it. */
+/** A project's records of its secrets and variables. No route returns them. */
 import type { LocalValue } from "@mesolite/api";
 
 /** A supplier is a named token, the ID of a checkout, or the project's repository. */
 export interface Suppliers {
   /** By the name of the secret. `addedAt` is when the last supplier was added. */
   readonly secrets: Readonly<Record<string, { readonly ids: readonly string[]; readonly addedAt: string }>>;
-  /** Those that have released the project with all of `values`. */
+  /** The suppliers that have released the project with all of `values`. */
   readonly variables: readonly string[];
   /** The values from env files outside the repository. Absent until a supplier has sent them. */
   readonly values?: readonly LocalValue[] | undefined;

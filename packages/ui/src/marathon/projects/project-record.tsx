@@ -6,7 +6,7 @@ import { secrets } from "../secrets/secrets.ts";
 import { projectMessages as texts } from "./messages.ts";
 import { Protection } from "./protection.tsx";
 
-/** What the cluster records about a project, apart from its services and volumes. */
+/** Shows a project's repository, files, secrets and protection. */
 export function ProjectRecord({ project }: { project: Project }): ReactNode {
   const { sources, revision } = project;
   const isOwn = (id: string): boolean => id.slice(0, id.lastIndexOf("/")) === project.id;

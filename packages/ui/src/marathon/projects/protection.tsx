@@ -7,7 +7,7 @@ import { TextField, wordsOf } from "../cluster/text-field.tsx";
 import { useAction } from "../use-action.ts";
 import { projectMessages as texts } from "./messages.ts";
 
-/** Who may change a project, with the buttons that change that. */
+/** Shows a project's protection, with the buttons that change or lift it. */
 export function Protection({ project }: { project: Project }): ReactNode {
   const [open, setOpen] = useState<"protect" | "unprotect">();
   const { id, protection, expiresAt } = project;
